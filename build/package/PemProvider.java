@@ -27,7 +27,6 @@ public final class PemProvider extends Provider {
     put("KeyStore.PEM", Store.class.getName());
   }
 
-  /** A read-only store of certificates. */
   public static final class Store extends KeyStoreSpi {
     private final Map<String, Certificate> certificates = new LinkedHashMap<>();
 

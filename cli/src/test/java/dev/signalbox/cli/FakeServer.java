@@ -100,7 +100,7 @@ public final class FakeServer extends SignalboxGrpc.SignalboxImplBase implements
     server = start(port);
   }
 
-  /** Adds a page of a fetch. */
+  /** Appends a page to the scripted Fetch responses. */
   public FakeServer page(JobStatus.Code code, Response... responses) {
     pages.add(
         FetchResponse.newBuilder()
@@ -157,7 +157,6 @@ public final class FakeServer extends SignalboxGrpc.SignalboxImplBase implements
     return List.copyOf(submitted);
   }
 
-  /** How many pages were asked for. */
   public int fetches() {
     return fetches.get();
   }
@@ -226,7 +225,7 @@ public final class FakeServer extends SignalboxGrpc.SignalboxImplBase implements
     runRejection = status;
   }
 
-  /** Like the first release, which lacks the Why call. */
+  /** Simulates a server of the first release, which lacks the Why RPC. */
   public FakeServer firstRelease() {
     firstRelease = true;
     return this;
@@ -298,7 +297,7 @@ public final class FakeServer extends SignalboxGrpc.SignalboxImplBase implements
     answer(answer, InputResponse.newBuilder().setOffset(input.size()).setClosed(closed).build());
   }
 
-  /** What was sent to the run's task. */
+  /** The standard input that the client has sent to the run's task. */
   public synchronized ByteString input() {
     return input;
   }

@@ -23,7 +23,7 @@ public final class Responses {
     return Timestamp.newBuilder().setSeconds(NOON + second).build();
   }
 
-  /** The run's, a task's or an attempt's state, some seconds after noon. */
+  /** Builds a state change of a run, task or attempt at {@code second} seconds after noon. */
   public static Response state(String task, int attempt, String state, long second) {
     return Response.newBuilder()
         .setTask(task)

@@ -20,7 +20,6 @@ import java.util.Map;
 
 /** Runs command lines in this process and keeps what they wrote. */
 public final class Sessions {
-  /** A finished command. */
   public record Ended(int code, String out, String err) {}
 
   private final Map<String, String> environment = new HashMap<>();

@@ -25,7 +25,7 @@ public final class Cli {
 
   private Cli() {}
 
-  /** Runs one command line; writes to the terminal of the context; never throws. */
+  /** Runs one command line on the context's terminal, and returns its exit code. Never throws. */
   public static int run(ProcessContext context, List<String> args) {
     try {
       int code = execute(context, args);
@@ -80,7 +80,7 @@ public final class Cli {
     Terminal terminal = context.terminal();
     Ansi ansi = terminal.outStyle().on() ? Ansi.ON : Ansi.OFF;
     root.setColorScheme(CommandLine.Help.defaultColorScheme(ansi));
-    // Help is constant text, with more escape sequences than printOut would let through.
+    // Bypass printOut, which would filter the help's escape sequences. Help text is trusted.
     root.setOut(new PrintWriter(terminal.out(), true, StandardCharsets.UTF_8));
     root.setErr(new PrintWriter(terminal.err(), true, StandardCharsets.UTF_8));
     root.setParameterExceptionHandler((e, arguments) -> failed(context, e));

@@ -69,7 +69,7 @@ import java.util.Map;
 import java.util.function.Function;
 import picocli.CommandLine;
 
-/** All commands by name. Only what a command line needs is built: reflection costs start time. */
+/** Builds the picocli commands. Unneeded ones are skipped, because reflection slows startup. */
 final class CommandTree {
   private static final Map<String, String> ALIASES = Map.of("rerun", "retry");
 

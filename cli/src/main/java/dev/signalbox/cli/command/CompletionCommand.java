@@ -15,7 +15,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code signalbox completion}: prints a shell completion script. */
 @Command(
     name = "completion",
     sortOptions = false,

@@ -18,7 +18,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Writes generated files for the build: a package's share directory, or the prepared texts. */
+/** Generates man pages and completions, or the {@link PreparedTexts}, during the build. */
 @Command(name = "manual", hidden = true, description = "Write the man pages and completions.")
 final class ManualCommand implements Callable<Integer> {
   private final ProcessContext context;

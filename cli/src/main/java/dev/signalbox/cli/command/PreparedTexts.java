@@ -22,7 +22,10 @@ import picocli.CommandLine;
 final class PreparedTexts {
   private PreparedTexts() {}
 
-  /** Writes {@code plain/NAME} and {@code colour/NAME}, where NAME is the words joined by dots. */
+  /**
+   * Writes each command line's output to {@code plain/NAME} and {@code colour/NAME}, where NAME is
+   * the command's words joined by dots.
+   */
   static void write(ProcessContext context, Path directory) throws IOException {
     List<List<String>> lines = new ArrayList<>();
     lines.add(List.of("--version"));
@@ -34,7 +37,7 @@ final class PreparedTexts {
         var out = new ByteArrayOutputStream();
         var err = new ByteArrayOutputStream();
         var terminal = new Terminal(out, err, colours, colours, WindowSize.fixed(80, 24), colours);
-        // The launcher can reproduce only standard output.
+        // The launcher script replays only standard output, so reject any error output.
         if (Cli.run(on(terminal, context), asLaunched(line)) != ExitCode.SUCCEEDED
             || err.size() > 0) {
           throw new IllegalStateException(

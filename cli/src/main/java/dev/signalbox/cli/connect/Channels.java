@@ -11,7 +11,7 @@ import io.grpc.netty.shaded.io.netty.util.internal.logging.JdkLoggerFactory;
 import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
 
-/** Opens channels on one event loop, the least that a short-lived client needs. */
+/** Opens gRPC channels on a single event loop thread, which is enough for the CLI. */
 final class Channels implements AutoCloseable {
   private static final int MESSAGE_BYTES_MAX = 80 * 1024 * 1024;
   private static final int METADATA_BYTES_MAX = 32 * 1024;

@@ -42,8 +42,8 @@ import org.jspecify.annotations.Nullable;
  * trusted
  * @param ofDataDir whether to request the cluster-issued certificate, even if the server has
  * another
- * @param loginTo null except in a login, which uses TLS before it has a token: the {@link
- * Credential#cluster} of an earlier token, or empty text
+ * @param loginTo the cluster to trust during a login, which needs TLS before it has a token: the
+ * {@link Credential#cluster} of an earlier token, or empty. Null outside a login
  */
 public record Credentials(
     String token, String caCertificates, boolean ofDataDir, @Nullable String loginTo) {

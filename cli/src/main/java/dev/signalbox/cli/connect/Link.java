@@ -67,7 +67,6 @@ public final class Link implements AutoCloseable {
     this.nextSearchNs = nanoTime.getAsLong();
   }
 
-  /** Calls with the usual deadline. */
   public <T> T call(RetryPeriod retryPeriod, Function<SignalboxGrpc.SignalboxBlockingStub, T> call) {
     return call(retryPeriod, CALL_TIME, call);
   }
@@ -238,7 +237,10 @@ public final class Link implements AutoCloseable {
     }
   }
 
-  /** Returns whether the server's answers are stale. */
+  /**
+   * Verifies that the channel reaches the intended server, and returns whether that server's
+   * responses are stale.
+   */
   private boolean check(ManagedChannel fresh) {
     StaleNotice header = new StaleNotice(notice -> {});
     // The short timeout is for failover. A lone server on a busy machine is worth waiting for.
@@ -252,7 +254,8 @@ public final class Link implements AutoCloseable {
               .getServerInfo(GetServerInfoRequest.getDefaultInstance())
               .getDataDir();
     } catch (StatusRuntimeException e) {
-      // The roles backup and metrics may not make this call, but the server has responded.
+      // The "backup" and "metrics" roles are denied this call, but a denial proves the server is
+      // up.
       if (!ErrorCode.FORBIDDEN.isCodeOf(String.valueOf(e.getStatus().getDescription()))) {
         throw e;
       }

@@ -80,7 +80,7 @@ public final class OldServer implements ClientInterceptor {
         .asRuntimeException();
   }
 
-  /** The filters that the first two releases ignore. */
+  /** The request's filters that servers of the first two releases would ignore. */
   private static List<String> newFilters(ListRequest list) {
     Map<String, Boolean> used = new TreeMap<>();
     used.put("--search", !list.getSearch().isEmpty());
@@ -225,7 +225,7 @@ public final class OldServer implements ClientInterceptor {
     }
   }
 
-  /** Explains the rejection of a job that this client has validated. */
+  /** Blames an old server if it rejects a job file key that this client accepts. */
   public static CliException explainValidJob(CliException rejection, String server) {
     String line = rejection.line();
     boolean unknownKey =

@@ -45,7 +45,7 @@ public final class RemoteEndpoint implements Endpoint {
     return credentials;
   }
 
-  /** Whether all of the other's servers are among these. */
+  /** Whether this endpoint lists every server of {@code other}. */
   public boolean includes(RemoteEndpoint other) {
     return servers.containsAll(other.servers);
   }

@@ -8,7 +8,6 @@ import java.time.Duration;
  * @param after applies once the server has responded
  */
 public record RetryPeriod(Duration beforeFirst, Duration after) {
-  /** No retries. */
   public static final RetryPeriod NONE = new RetryPeriod(Duration.ZERO, Duration.ZERO);
 
   /** For calls to the local server, which is restarted if it has exited. */

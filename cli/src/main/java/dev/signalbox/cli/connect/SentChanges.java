@@ -14,8 +14,9 @@ import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records the latest RPC of one try. A write whose response was lost is resent only if its RPC is
- * declared idempotent, because the duplicate could overwrite another client's later change.
+ * Records the RPC last sent, to decide whether to retry. A write whose response was lost is resent
+ * only if it is declared idempotent, because the duplicate could overwrite another client's later
+ * change.
  */
 final class SentChanges implements ClientInterceptor {
   private volatile @Nullable MethodDescriptor<?, ?> latest;

@@ -12,10 +12,10 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Shows an attempt that has adopted running pods as a continuation of the previous attempt. It
- * replays the pods' results from the start, so those already shown are skipped.
+ * Skips duplicate results when an attempt takes over the previous attempt's running pods and
+ * replays their output from the start.
  * <p>Only needed for runs that were submitted to an earlier release, or before an upgrade was
- * finalized. For all others the server does this, and reports no adoption.
+ * finalized. For other runs, the server removes the duplicates.
  */
 final class AdoptedResults extends ResultFilter {
 

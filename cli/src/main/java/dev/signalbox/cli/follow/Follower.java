@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class Follower {
   private static final Duration WAIT = Duration.ofSeconds(20);
 
-  /** Used after a failed call, in case a proxy's short idle timeout caused it. */
+  /** The long-poll time after a failed call, in case a proxy's idle timeout caused the failure. */
   private static final Duration SHORT_WAIT = Duration.ofSeconds(2);
 
   private static final Duration DEADLINE = Duration.ofSeconds(30);

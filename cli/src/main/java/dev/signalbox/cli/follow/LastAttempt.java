@@ -78,7 +78,7 @@ final class LastAttempt extends ResultFilter {
 
   @Override
   public void flush() {
-    // The buffered attempts are final now.
+    // No more retries follow, so pass on all buffered results.
     List.copyOf(held.keySet()).forEach(this::release);
     results.flush();
   }

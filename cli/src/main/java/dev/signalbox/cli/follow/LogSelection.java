@@ -41,10 +41,9 @@ public final class LogSelection {
       new DateTimeFormatterBuilder().appendInstant(3).toFormatter(Locale.ROOT);
 
   /**
-   * What to print.
-   *
-   * @param filter has the task, attempt, stream and search, if they are given
-   * @param tail how many lines of each task
+   * Selects the log lines to print.
+   * @param filter the task, attempt, stream and search text, all optional
+   * @param tail how many final lines to print for each task
    */
   public record Options(
       ReadLogRequest filter, int tail, boolean follow, boolean json, boolean timestamps) {}
@@ -58,7 +57,7 @@ public final class LogSelection {
   private final Function<ReadLogRequest, LogWindow> server;
   private final LogCopy chunks;
 
-  /** The attempts that may have more lines, and where those start. */
+  /** The next read position of each attempt whose log may have more lines. */
   private final Map<Source, String> open = new LinkedHashMap<>();
 
   private final Set<Source> known = new HashSet<>();
@@ -78,9 +77,8 @@ public final class LogSelection {
   }
 
   /**
-   * Returns false if some of the output is lost or damaged.
-   *
-   * @param refresh reads the run again
+   * Prints the logs, and returns false if any are lost or damaged.
+   * @param refresh fetches the run's current state
    */
   public boolean print(Supplier<Run> refresh) {
     if (tasks().isEmpty()) {
@@ -161,7 +159,10 @@ public final class LogSelection {
         .setAttempt(source.attempt());
   }
 
-  /** Returns true if it stopped early, so that a busy task does not hold up the others. */
+  /**
+   * Prints an attempt's new lines, and returns whether more remain. With --follow it returns early,
+   * so that a busy task does not delay the others.
+   */
   private boolean printNew(Source source, int waitSeconds) {
     ReadLogRequest.Builder request = request(source).setLimit(WINDOW_LINES);
     LogWindow window;
@@ -179,8 +180,8 @@ public final class LogSelection {
   }
 
   /**
-   * Returns the pending lines to print. With --follow, an unfinished line is printed once it is
-   * complete.
+   * Returns the new notices and the unterminated lines at the log's end. With --follow, those lines
+   * are omitted until they are complete.
    */
   private List<Line> pending(Source source, LogWindow window) {
     return window.getPendingList().stream()
@@ -194,7 +195,7 @@ public final class LogSelection {
     for (Source source : attempts(task).reversed()) {
       ReadLogRequest.Builder request = request(source);
       if (options.tail() == 0) {
-        // Only the position of the end is needed.
+        // With --tail 0 only the log's end position is needed, so skip the search.
         request.clearSearch();
       }
       LogWindow window = server.apply(request.setLimit(tail.windowLines()).build());

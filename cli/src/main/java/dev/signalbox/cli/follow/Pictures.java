@@ -22,7 +22,7 @@ final class Pictures extends ResultFilter {
   private final Screen screen;
   private final @Nullable Path directory;
 
-  /** The statement number of each picture whose row comes next. */
+  /** By attempt, the number of the statement whose next row contains an image. */
   private final Map<Source, Integer> open = new HashMap<>();
 
   /** The messages about pictures, each shown after its statement's tables. */

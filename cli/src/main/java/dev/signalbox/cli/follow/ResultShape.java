@@ -41,14 +41,17 @@ public record ResultShape(
     this(format, limit, ArrowStream.Typing.STATIC, Map.of(), pictures);
   }
 
-  /** Returns a copy with the typing of a data source. An empty name means the default one. */
+  /**
+   * Returns a copy that records whether the data source enforces column types. An empty name means
+   * the default data source.
+   */
   public ResultShape of(String datasource) {
     boolean known = !Datasource.isUrl(datasource) || STATIC.contains(Datasource.kind(datasource));
     ArrowStream.Typing its = known ? ArrowStream.Typing.STATIC : ArrowStream.Typing.DYNAMIC;
     return new ResultShape(format, limit, its, attemptsMax, pictures);
   }
 
-  /** Returns a copy with the attempt limits and typing of these tasks. */
+  /** Returns a copy with these tasks' attempt limits, adapted to their data source. */
   public ResultShape of(List<TaskSpec> tasks) {
     Map<String, Integer> attempts = new HashMap<>();
     for (TaskSpec task : tasks) {

@@ -23,7 +23,7 @@ final class ResultTables implements Results {
   private static final Set<List<String>> PLANS =
       Set.of(List.of("explain_key", "explain_value"), List.of("EXPLAIN"), List.of("ANALYZE"));
 
-  /** A result that is still coming in; rows beyond the bound are only counted. */
+  /** A result that is still arriving. Rows beyond the display limit are only counted. */
   private static final class Pending {
     final Table table;
 

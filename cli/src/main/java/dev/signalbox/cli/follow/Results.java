@@ -6,7 +6,7 @@ import dev.signalbox.rows.output.Value;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Shows results as their parts come in. */
+/** Displays SQL results as their headers, rows and statement ends arrive. */
 interface Results {
   void head(Response response);
 
@@ -15,7 +15,7 @@ interface Results {
 
   void end(Response response);
 
-  /** The pending summary lines, which are printed before the next other output. */
+  /** The statement summaries not yet printed, which precede any further output. */
   List<String> pendingLines();
 
   /** Called when an attempt changes state. */
@@ -32,7 +32,6 @@ interface Results {
   /** Shows the incomplete results of an attempt that was interrupted. */
   void flush();
 
-  /** Where a result comes from. */
   record Source(String task, int attempt) {
     static Source of(Response response) {
       return new Source(response.getTask(), response.getAttempt());
@@ -52,6 +51,6 @@ interface Results {
     return rows + (rows == 1 ? " row" : " rows");
   }
 
-  /** No further attempt of the task follows. */
+  /** Called when a task has succeeded, so that no further attempt follows. */
   default void taskSucceeded(String task) {}
 }

@@ -60,7 +60,6 @@ final class RunProgress {
             change.getMessage().isEmpty() ? before.message() : change.getMessage()));
   }
 
-  /** The task's last known state. */
   String stateOf(String name) {
     return task(name).state();
   }

@@ -27,8 +27,7 @@ public final class LauncherStarter implements ServerStarter {
   private final Map<String, String> environment;
 
   /**
-   * A starter that uses the launcher.
-   *
+   * Creates a starter.
    * @param launcher the absolute path of bin/signalbox, or empty
    */
   public LauncherStarter(String launcher, Map<String, String> environment) {
@@ -85,7 +84,7 @@ public final class LauncherStarter implements ServerStarter {
     }
   }
 
-  /** The server checks this too, but by then its log file would exist. */
+  /** Rejects another user's data directory before the server's log file is created in it. */
   private static void checkOwner(Path dataDir) throws IOException {
     Optional<String> conflict = DataDirOwner.conflict(dataDir);
     if (conflict.isPresent()) {
@@ -136,7 +135,6 @@ public final class LauncherStarter implements ServerStarter {
     };
   }
 
-  /** The started server process and its log file. */
   public record Started(Process process, Path log) implements StartedServer {
     @Override
     public boolean isAlive() {

@@ -61,7 +61,7 @@ public final class LocalServer implements Endpoint {
     return true;
   }
 
-  /** Long enough to restart an idle server that has exited without notifying the user. */
+  /** Long enough to silently restart a server that has exited while idle. */
   @Override
   public Duration quietTime() {
     return NOTICE_AFTER;
@@ -111,7 +111,7 @@ public final class LocalServer implements Endpoint {
     }
   }
 
-  /** Whether the process that last held the directory is alive: it is starting, or about to end. */
+  /** Whether the process that last locked the directory is alive, so starting or stopping. */
   private boolean ownerLives() {
     return owner(dataDir).map(ProcessHandle::isAlive).orElse(false)
         && AddressFile.mayBeHeld(dataDir);
@@ -122,7 +122,7 @@ public final class LocalServer implements Endpoint {
     return !Files.exists(dataDir.resolve("server.key")) && owner(dataDir).isEmpty();
   }
 
-  /** The process that last held a data directory, if it is still there. */
+  /** The process that last locked the data directory, if it still exists. */
   public static Optional<ProcessHandle> owner(Path dataDir) {
     try {
       String pid = Files.readString(dataDir.resolve("server.pid")).strip();

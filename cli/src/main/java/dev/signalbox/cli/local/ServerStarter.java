@@ -6,6 +6,5 @@ import java.nio.file.Path;
 public interface ServerStarter {
   StartedServer start(Path dataDir);
 
-  /** The server's log file. */
   Path log(Path dataDir);
 }

@@ -98,7 +98,7 @@ public final class ManPages {
         + (Commands.takesValue(option) ? " " + option.paramLabel() : "");
   }
 
-  /** Each paragraph goes into the section that its first words name. */
+  /** Sorts the help footer's paragraphs into man page sections by their first words. */
   private void footer(String[] lines) {
     Map<String, List<String>> sections = new LinkedHashMap<>();
     for (String paragraph : String.join("\n", lines).strip().split("\n\n+", -1)) {
@@ -121,7 +121,7 @@ public final class ManPages {
         });
   }
 
-  /** Indented lines are commands or tables, so they are not filled. */
+  /** Writes paragraphs. Indented lines are commands or tables, so they are not reflowed. */
   private void prose(String[] lines) {
     boolean literal = false;
     boolean newParagraph = false;
@@ -149,7 +149,7 @@ public final class ManPages {
     page.append(line).append('\n');
   }
 
-  /** Picocli's texts are format strings. */
+  /** Writes a line, turning "%%" into "%" because picocli's help texts are format strings. */
   private void text(String line) {
     if (!line.isEmpty()) {
       request((line.startsWith(".") ? "\\&" : "") + escape(line.replace("%%", "%")));

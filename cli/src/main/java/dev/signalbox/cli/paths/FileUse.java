@@ -47,7 +47,7 @@ public record FileUse(Set<String> reads, Set<String> writes, Set<String> databas
     return use;
   }
 
-  /** Whether a path is the written one, or below it. */
+  /** Whether {@code path} equals {@code written} or lies below it. */
   static boolean covers(String written, String path) {
     return (path + "/").startsWith(written.endsWith("/") ? written : written + "/");
   }

@@ -53,8 +53,8 @@ public final class LocalPaths {
   }
 
   /**
-   * Marks the job as a project. A project always runs in a copy of its files, but absolute paths
-   * stay valid on this machine.
+   * Marks the job as a project, which sends a whole directory and always runs in a copy of it.
+   * Absolute paths stay valid if it runs on this machine.
    */
   public void setProject(boolean onThisMachine) {
     isProject = true;
@@ -86,12 +86,12 @@ public final class LocalPaths {
           .limit(Blob.FILES_MAX + 1L)
           .toList();
     } catch (IOException | UncheckedIOException | InvalidPathException e) {
-      // The database reports a file that it cannot open.
+      // Ignored: the database reports the unreadable file when the program runs.
       return List.of();
     }
   }
 
-  /** Returns a limited number of warnings, guessed from the job's text. */
+  /** Warns of files that the job may not find, guessed from its text. The list is capped. */
   public List<String> warnings(JobSpec job) {
     Map<String, TaskSpec> writers = new HashMap<>();
     List<FileUse> uses = job.tasks().stream().map(FileUse::of).toList();

@@ -6,7 +6,7 @@ import dev.signalbox.core.registry.OnEvent;
 import dev.signalbox.core.registry.Schedule;
 import java.util.List;
 
-/** Jobs for the test of one run, in which only dataset updates and events start further runs. */
+/** Disables schedules for a single-run test, so only dataset updates and events start runs. */
 final class IdleJobs {
   private IdleJobs() {}
 
@@ -14,7 +14,7 @@ final class IdleJobs {
    * Removes the triggers that would start the jobs.
    * @param started the job that the test starts itself, which gets no dataset trigger; or empty
    * @param scheduled whether a scheduled job keeps a schedule that never fires, so that its runs
-   * keep their time zone and inherit their caller's window
+   * keep their time zone and inherit the calling run's data interval
    */
   static List<JobDefinition> of(List<JobDefinition> jobs, String started, boolean scheduled) {
     return jobs.stream().map(job -> of(job, started, scheduled)).toList();

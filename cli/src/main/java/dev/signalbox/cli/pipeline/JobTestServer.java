@@ -29,7 +29,7 @@ public interface JobTestServer extends AutoCloseable {
   /** Runs a program in the namespace of the tested job, and returns its results as CSV. */
   String sql(String datasource, String program);
 
-  /** Submits the tested job, records the updates, and answers approvals until the run ends. */
+  /** Submits the tested job, records the dataset updates, and answers approvals until it ends. */
   ObservedRun run(Map<String, String> params, List<Announcement> updates);
 
   /** The dataset of each update that the run has made. */
@@ -37,7 +37,7 @@ public interface JobTestServer extends AutoCloseable {
 
   void setState(String job, String task, Map<String, String> values);
 
-  /** Returns the persistent state by task, including initial values. */
+  /** Returns the values that each task keeps between runs, including initial values. */
   Map<String, Map<String, String>> taskState(String job);
 
   /** What the run has printed if it did not succeed. */

@@ -249,8 +249,8 @@ public final class JobTesting {
   }
 
   /**
-   * Checks a loop item's name after the run, because some loops expand only while it runs. An
-   * unexpanded loop has no items.
+   * Checks that a loop item named in the test exists. This happens after the run, because some
+   * loops expand only at run time. Loops that never expanded are not checked.
    */
   private void requireItem(ObservedRun run, String task) {
     Set<String> names = run.tasks().keySet();
@@ -295,7 +295,7 @@ public final class JobTesting {
     test.expected().alerts().forEach((channel, events) -> alerts(cluster, channel, events));
   }
 
-  /** A job that the test starts itself is not also started by the given updates. */
+  /** The jobs without schedules. A job that the test submits also loses its dataset trigger. */
   private List<JobDefinition> idleJobs(boolean scheduled) {
     return IdleJobs.of(jobs, startsByUpdates() ? "" : fullName(test.job()), scheduled);
   }

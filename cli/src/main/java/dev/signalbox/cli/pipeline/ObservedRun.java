@@ -35,7 +35,10 @@ public record ObservedRun(
         .withLoops(run.spec());
   }
 
-  /** A loop over a plain list has no task of its own, so it gets the worst state of its items. */
+  /**
+   * Adds a state for each loop over a fixed list: the worst state of its items. Such a loop has no
+   * task of its own.
+   */
   ObservedRun withLoops(JobSpec job) {
     Map<String, String> states = new LinkedHashMap<>(tasks);
     TaskGroups groups = new TaskGroups(job);

@@ -62,7 +62,7 @@ final class RealTasks {
     return problems;
   }
 
-  /** The data sources of the tasks without a stub, as they are written. */
+  /** The data sources of unstubbed tasks, before variables are substituted. */
   Set<String> datasources() {
     return datasources;
   }
@@ -81,7 +81,8 @@ final class RealTasks {
       lineage.addAll(outer);
       names.addAll(lineage);
       List<String> stubs = lineage.stream().flatMap(each -> stubs(each, true)).toList();
-      // Otherwise any misspelled task of a nested job would pass for an item with a dot.
+      // A nested job's loop items must not match dots, or a misspelled task name in that job would
+      // be accepted as an item.
       boolean nested = task.action() instanceof Action.JobCall;
       lineage.stream()
           .flatMap(each -> stubs(each, !nested && each.equals(name)))

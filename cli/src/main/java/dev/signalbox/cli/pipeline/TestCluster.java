@@ -67,7 +67,7 @@ import org.jspecify.annotations.Nullable;
  * time, and ends attempts as their stubs specify.
  */
 final class TestCluster {
-  /** Has the id of the server that holds the default database. */
+  /** The simulated worker has the id of the server that hosts the default database. */
   private static final WorkerId WORKER = new WorkerId("n1");
 
   private static final int PLENTY = 1_000_000;
@@ -191,8 +191,8 @@ final class TestCluster {
   }
 
   /**
-   * Simulates the first run that the test's dataset updates start. Updates without a time are
-   * merged.
+   * Simulates the first run that the test's dataset updates start. The job is paused while the
+   * initial updates are recorded, so that they start a single run.
    */
   Run runByUpdates(String job) {
     testedJob = job;
@@ -233,9 +233,7 @@ final class TestCluster {
     require(new SetTaskState(key, values, "test"));
   }
 
-  /**
-   * The persistent task state by task, including initial values. Tasks without state are omitted.
-   */
+  /** The values that each task keeps between runs, including initial ones, if it has any. */
   Map<String, Map<String, String>> taskState(Run run) {
     Map<String, Map<String, String>> all = new TreeMap<>();
     for (int task = 0; task < run.tasks().size(); task++) {
@@ -310,7 +308,7 @@ final class TestCluster {
     settle();
   }
 
-  /** Performs the leader's duties after a state change. */
+  /** Does a leader's work after a change: computes schedules, fires timers and assigns tasks. */
   private void settle() {
     List<Plan> needsTicks = state.plans().needsTicks(PLANS_MAX);
     while (!needsTicks.isEmpty()) {

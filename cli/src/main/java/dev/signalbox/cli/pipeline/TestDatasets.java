@@ -26,7 +26,7 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Collects the dataset updates and run windows of one test, and checks them. */
+/** Records and checks one test's dataset updates and the data intervals of its runs. */
 final class TestDatasets {
   private static final String NO_WINDOW = "none";
   private final JobTest test;
@@ -53,7 +53,7 @@ final class TestDatasets {
         .forEach(job -> windows.put(FullName.in(namespace, job), new ArrayList<>()));
   }
 
-  /** The given updates by their times. */
+  /** The dataset updates that the test supplies, by time. */
   NavigableMap<Long, List<Announcement>> given() {
     NavigableMap<Long, List<Announcement>> all = new TreeMap<>();
     for (JobTest.Update update : test.updates()) {
@@ -76,7 +76,7 @@ final class TestDatasets {
     }
   }
 
-  /** A real task may also announce a dataset that its job does not name. */
+  /** Counts an update. A real task may update a dataset that its job does not declare. */
   void produced(String dataset) {
     known.add(dataset);
     produced.merge(dataset, 1, Integer::sum);
@@ -123,7 +123,10 @@ final class TestDatasets {
         .findFirst();
   }
 
-  /** Compares dates by the rules of dataset triggers, and times exactly. */
+  /**
+   * Whether a run's data interval is the expected one. Timestamps must match exactly, and dates are
+   * compared as dataset triggers compare them.
+   */
   private static boolean matches(String text, @Nullable DataWindow was) {
     if (text.equals(NO_WINDOW)) {
       return was == null;

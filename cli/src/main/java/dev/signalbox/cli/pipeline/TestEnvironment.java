@@ -17,17 +17,16 @@ import java.util.TreeMap;
 /** The variables, secrets and data sources of a test with real tasks, by their full names. */
 public record TestEnvironment(
     Map<String, String> variables, Map<String, String> secrets, Map<String, Source> datasources) {
-  /** For a data source that only stubs use: a job cannot be registered without it. */
+  /** A placeholder for data sources of stubbed tasks, which must exist to register the job. */
   private static final Source UNUSED = new Source("duckdb::memory:", "", "");
 
   /** The user and the name of the password's secret may be empty. */
   public record Source(String url, String user, String passwordSecret) {}
 
   /**
-   * Gives the test's values to the namespaces of all its jobs.
-   *
-   * @param used the data sources that really are opened, as they are written
-   * @param caller the environment variables of the command
+   * Defines the test's variables, secrets and data sources in each job's namespace.
+   * @param used the data sources of unstubbed tasks, before variables are substituted
+   * @param caller the CLI's environment variables
    */
   static TestEnvironment of(
       List<JobSpec> jobs,

@@ -12,7 +12,6 @@ import java.time.ZoneId;
 import java.util.List;
 import java.util.function.Function;
 
-/** Formats backfills as text. */
 public final class BackfillText {
   private final Style style;
   private final ZoneId zone;
@@ -30,7 +29,7 @@ public final class BackfillText {
     return with(backfill, BackfillText::begunOne);
   }
 
-  /** A line on the jobs whose triggers name the backfill's datasets, if there are any. */
+  /** Describes the jobs that the backfill's datasets can trigger; empty if there are none. */
   public static String triggered(Backfill backfill, boolean downstream) {
     List<String> started =
         downstream ? backfill.getTriggeredJobsList() : backfill.getWaitingJobsList();

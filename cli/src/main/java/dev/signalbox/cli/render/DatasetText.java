@@ -85,7 +85,7 @@ public record DatasetText(Terminal terminal, ZoneId zone) {
         .collect(Collectors.joining("\n"));
   }
 
-  /** The ranges of days that are not complete, the latest first. */
+  /** Formats the date ranges for which the dataset is incomplete, latest first. */
   private static String gaps(List<DatasetDay> days) {
     List<String> ranges = new ArrayList<>();
     int first = 0;
@@ -105,7 +105,7 @@ public record DatasetText(Terminal terminal, ZoneId zone) {
     return names(ranges);
   }
 
-  /** The latest updates that started a run, and what its failure blocks. May be empty. */
+  /** Formats the dataset updates that started a run, and what its failure blocks, if any. */
   public static String ofRun(RunDatasets run) {
     int skipped = Math.max(0, run.getStartedByCount() - UPDATES_MAX);
     long earlier = skipped + run.getOmitted();

@@ -47,7 +47,7 @@ public final class GraphView {
     return lines;
   }
 
-  /** The statement's part of the graph, as more keys of its JSON object. */
+  /** Adds the statement's dependencies and tables to its JSON object. */
   public void addTo(ObjectNode json, int number) {
     DependencyGraph.Node node = node(number);
     ArrayNode dependsOn = json.putArray("dependsOn");

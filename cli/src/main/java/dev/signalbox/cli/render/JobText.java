@@ -93,10 +93,9 @@ public final class JobText {
   }
 
   /**
-   * A terminal gets the columns that people need. Other output has all of them, and new ones come
+   * Formats the job table. A terminal gets the main columns. Piped output gets all, with new ones
    * last, because scripts may read them by position.
-   *
-   * @param lastRuns by job name
+   * @param lastRuns each job's latest run, by job name
    */
   public String list(List<KeptJob> jobs, Map<String, Run> lastRuns) {
     List<String> columns =
@@ -193,7 +192,7 @@ public final class JobText {
         + detail("warning", job.getCalendarWarning());
   }
 
-  /** A labelled line for each line of the value. */
+  /** Formats a label and its value, aligning further lines of the value under the first. */
   public static String detail(String name, String value) {
     StringBuilder text = new StringBuilder();
     value
@@ -206,7 +205,7 @@ public final class JobText {
   }
 
   private Cell state(KeptJob job) {
-    // Only a scheduled time can be late, and a job with a trigger may wait without one.
+    // A job that datasets or events trigger may have no due time, so it is never "late".
     String delayed = job.getSchedule().matches("(.*, or )?on .*") ? "waiting" : "late";
     String state =
         job.getPaused()

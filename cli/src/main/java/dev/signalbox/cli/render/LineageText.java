@@ -68,7 +68,7 @@ public record LineageText(LineageGraph graph, Terminal terminal, ZoneId zone) {
             .filter(node -> node.getDistance() == 0)
             .map(LineageText::label)
             .toList();
-    // A job and its dataset of the same name make one tree.
+    // A job and a dataset of the same name are both starts. Visit the parent first, for one tree.
     boolean reverse = links.getOrDefault(starts.getLast(), Map.of()).containsKey(starts.getFirst());
     Map<String, List<String>> parents = new LinkedHashMap<>();
     Deque<String> queue = new ArrayDeque<>();

@@ -7,7 +7,6 @@ import dev.signalbox.cli.text.Cells;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Formats messages about retries. */
 public final class RetryText {
   private static final int NAMES_MAX = 50;
 
@@ -23,7 +22,6 @@ public final class RetryText {
         + "; to use them, retry with --latest";
   }
 
-  /** A line for each warning. */
   public static String warnings(List<String> warnings) {
     return warnings.stream()
         .map(each -> "warning: " + Cells.printable(each) + "\n")

@@ -38,7 +38,7 @@ public final class RunDifferences {
    * @param right the second run's value
    */
   public record Difference(String path, String left, String right, boolean equal) {
-    /** Whether this is a whole map as JSON. A definition also has a row for each of its keys. */
+    /** Whether the value is a whole map as JSON, whose keys may also be compared one by one. */
     public boolean isWholeMap() {
       return path.matches("spec\\.tasks\\..*(?<!\\.env|\\.params)\\.(retry|limits|wait-for)")
           && (left + right).startsWith("{");
@@ -53,7 +53,7 @@ public final class RunDifferences {
 
   private static final Duration TOOK_LEAST = Duration.ofMillis(500);
 
-  /** Keys of a definition that {@link #facts} reports under other paths, or that name the files. */
+  /** Job keys to skip: the assets' hash, and keys that {@link #facts} already reports. */
   private static final Set<String> JOB_KEYS_COVERED =
       Set.of("namespace", "name", "queue", "priority", JobWriter.ASSETS_HASH);
 
@@ -160,7 +160,7 @@ public final class RunDifferences {
     return facts;
   }
 
-  /** The values of the definition by path. A new job key needs no code here. */
+  /** Flattens the run's job definition to values by path, so new job keys need no code here. */
   private static Map<String, String> definition(Run run) {
     Struct.Builder document = Struct.newBuilder();
     try {

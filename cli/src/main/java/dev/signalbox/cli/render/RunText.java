@@ -26,7 +26,6 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Formats runs as text. */
 public final class RunText {
   private static final Pattern BEFORE_ERROR =
       Pattern.compile(

@@ -10,7 +10,6 @@ import java.util.List;
  * buffered.
  */
 public interface RowFormat {
-  /** Starts a result. */
   void head(List<Column> columns) throws IOException;
 
   /**
@@ -20,9 +19,7 @@ public interface RowFormat {
    */
   int packed(byte[] rows, long rowsMax) throws IOException;
 
-  /** Ends the current result. */
   void end() throws IOException;
 
-  /** Writes any buffered output. */
   void flush() throws IOException;
 }

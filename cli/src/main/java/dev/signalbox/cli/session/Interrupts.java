@@ -12,8 +12,8 @@ public final class Interrupts {
    */
   public static void onInterrupt(Runnable action) {
     try {
-      // Use reflection, because javac's warning about these classes cannot be suppressed. A
-      // shutdown hook, the only alternative, would miss a second Ctrl-C.
+      // Use reflection, because javac's warning about sun.misc cannot be suppressed. A shutdown
+      // hook, the only alternative, would miss a second Ctrl-C.
       Class<?> signal = Class.forName("sun.misc.Signal");
       Class<?> handler = Class.forName("sun.misc.SignalHandler");
       Object proxy =

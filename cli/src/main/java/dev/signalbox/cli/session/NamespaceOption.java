@@ -38,12 +38,12 @@ public final class NamespaceOption {
     return given.isEmpty() ? FullName.DEFAULT : given;
   }
 
-  /** The full name of a job. */
+  /** Qualifies a job name with its namespace. */
   public String job(ProcessContext context, String written) {
     return FullName.in(orDefault(context), written);
   }
 
-  /** The full name of a queue. */
+  /** Qualifies a queue name with its namespace. */
   public String queue(ProcessContext context, String written) {
     return FullName.ofQueue(orDefault(context), written);
   }

@@ -15,7 +15,6 @@ public final class Outcomes {
     return exitCode(status.getCode().name());
   }
 
-  /** Returns the exit code for the name of a run state. */
   public static int exitCode(String state) {
     return switch (state) {
       case "SUCCEEDED" -> ExitCode.SUCCEEDED;

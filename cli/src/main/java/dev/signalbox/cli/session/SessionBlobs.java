@@ -19,20 +19,20 @@ import java.util.function.Function;
 public final class SessionBlobs implements BlobPort {
   private final Session session;
 
-  /** The access permits that the server has issued, by blob hash. */
+  /** The server-issued tokens that authorize access to blobs, by blob hash. */
   private final Map<String, String> permits = new HashMap<>();
 
   public SessionBlobs(Session session) {
     this.session = session;
   }
 
-  /** Saves the permit of a blob that the server returned, so that the blob can be read. */
+  /** Saves the access token of a blob that the server returned, so that the blob can be read. */
   public Blob accept(dev.signalbox.api.v1.Blob archive) throws IOException {
     permits.put(archive.getSha256(), archive.getPermit());
     return BlobMessages.blob(archive);
   }
 
-  /** Adds the permit of a blob that was accepted or uploaded. */
+  /** Attaches the saved access token of a blob that was received or uploaded. */
   public dev.signalbox.api.v1.Blob withPermit(dev.signalbox.api.v1.Blob archive) {
     return archive.toBuilder().setPermit(permits.getOrDefault(archive.getSha256(), "")).build();
   }

@@ -44,7 +44,7 @@ public final class TargetOptions extends HelpOption {
   @Spec(Spec.Target.MIXEE)
   private @Nullable CommandSpec command;
 
-  /** Whether the command has a purpose only on a cluster that has been set up before. */
+  /** Whether this is an auth or audit command, which is pointless on a new cluster. */
   boolean needsExistingCluster() {
     String name = command == null ? "" : command.qualifiedName() + " ";
     return (name.contains(" auth ") && !name.endsWith(" auth init ")) || name.contains(" audit ");

@@ -25,7 +25,7 @@ public final class UiLinks {
       return Optional.empty();
     }
     if (session.isLocal()) {
-      // A URL would stop working when the server exits.
+      // Suggest a command, because a URL would stop working when the idle local server exits.
       return Optional.of("web UI: signalbox ui " + session.options() + runId);
     }
     try {
@@ -38,7 +38,7 @@ public final class UiLinks {
                   stub -> stub.getServerInfo(GetServerInfoRequest.getDefaultInstance()));
       return root(info, session.link().reached()).map(root -> "web UI: " + root + "runs/" + runId);
     } catch (CliException e) {
-      // The command has done its work, and must not fail for a link.
+      // The command has succeeded, so omit the link instead of failing.
       return Optional.empty();
     }
   }
@@ -50,10 +50,9 @@ public final class UiLinks {
   }
 
   /**
-   * The UI's address, with a final slash. Empty if the server reports none, or something that a
-   * browser should not be started with.
-   *
-   * @param reached the gRPC address at which the server has answered
+   * The UI's URL, with a final slash. Empty if the server reports none, or one that is unsafe to
+   * pass to a browser.
+   * @param reached the gRPC address at which the server has responded
    */
   public static Optional<String> root(ServerInfo info, InetSocketAddress reached) {
     if (!info.getUiUrl().matches("https?://[\\w.:\\[\\]%-]+(/[\\w.~-]+)*/")) {
@@ -73,7 +72,10 @@ public final class UiLinks {
     return Optional.of(info.getUiUrl().replaceFirst("//[^/]*:", "//" + used + ":"));
   }
 
-  /** False if only one of the two ports is on a loopback address. */
+  /**
+   * Whether the HTTP port is likely reachable at the gRPC host: it is bound to all interfaces, or
+   * both or neither of the two addresses are loopback.
+   */
   public static boolean listensAt(ServerInfo info, InetSocketAddress reached) {
     String bound = info.getHttpAddress().replaceFirst(":[0-9]+$", "");
     boolean everywhere = bound.matches("[0.]+|\\[[0:]+\\]");

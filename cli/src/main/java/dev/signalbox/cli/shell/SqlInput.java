@@ -11,7 +11,7 @@ import java.util.Locale;
 record SqlInput(String text, Dialect dialect, List<Statement> statements, boolean open) {
   static SqlInput of(String text, Dialect dialect) {
     SplitProgram program = Splitter.split(text, dialect);
-    // After DELIMITER, the input stays open until another DELIMITER restores the semicolon.
+    // After DELIMITER, input is incomplete until another DELIMITER restores the semicolon.
     boolean open = !program.defects().isEmpty() || !program.delimiter().equals(";");
     return new SqlInput(text, dialect, program.statements(), open);
   }

@@ -34,8 +34,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the assets that a job file names. They go into the Raft log with the job if they fit.
- * Otherwise all but the templates and the smallest files go into an archive.
+ * Collects a job's assets, the files sent with it. They go into the Raft log with the job if they
+ * fit. Otherwise all but the templates and the smallest files go into an archive.
  */
 public final class AssetFiles implements AssetSource {
   /**
@@ -53,7 +53,7 @@ public final class AssetFiles implements AssetSource {
   private final Path jobDirectory;
   private final SourceTree tree;
 
-  /** The assets that a search for job files passes over. */
+  /** The assets that a directory search must not mistake for job files. */
   private final Set<Path> data = new HashSet<>();
 
   private final Map<String, Long> sizes = new TreeMap<>();
@@ -61,10 +61,10 @@ public final class AssetFiles implements AssetSource {
   private final Map<String, Long> large = new TreeMap<>();
   private final List<String> skipped = new ArrayList<>();
 
-  /** What the names of assets are relative to. */
+  /** The base directory of the assets' relative names. */
   private Path directory;
 
-  /** Null unless the assets are a project. */
+  /** The ignore rules if the job uses {@code assets: {root, paths, exclude}}; otherwise null. */
   private @Nullable GitIgnore projectRules;
 
   private boolean archivesAll;
@@ -176,7 +176,7 @@ public final class AssetFiles implements AssetSource {
     return sizes.keySet();
   }
 
-  /** Puts the small files into the document, and uploads the others. */
+  /** Embeds the small assets in the job document, and uploads the others as an archive. */
   JobDocument.Builder addTo(JobDocument.Builder document, Session session) {
     return addTo(document, uploader(session));
   }
@@ -268,7 +268,7 @@ public final class AssetFiles implements AssetSource {
         continue;
       }
       boolean fits = size <= room && small.size() + more.size() < Assets.COUNT_MAX;
-      // A project's .j2 files go into the archive, where nothing is rendered.
+      // A project's .j2 files go into the archive, so that they are not rendered as templates.
       boolean verbatim = file.getKey().endsWith(Assets.TEMPLATE);
       if (!archivesAll && !verbatim && (allFit || (fits && size <= SMALL_BYTES_MAX))) {
         more.put(file.getKey(), bytes(directory.resolve(file.getKey())));

@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What a fresh checkout holds. Compiling its Python jobs may add other files, such as caches. */
+/** The files of a fresh git checkout, recorded before compiling Python jobs adds caches. */
 public final class CommitFiles {
   private static final int HEAD_BYTES = 64;
 
@@ -52,7 +52,7 @@ public final class CommitFiles {
     }
   }
 
-  /** Counts a directory that the sync itself has written as a part of the commit. */
+  /** Treats a directory of generated files as part of the commit. */
   public void addGenerated(Path directory) throws IOException {
     try (Stream<Path> all = Files.walk(directory.toRealPath())) {
       all.forEach(paths::add);
@@ -111,7 +111,7 @@ public final class CommitFiles {
   }
 
   /**
-   * Rejects a path whose content a sync cannot get: in a submodule, in Git LFS, or encrypted by
+   * Rejects a path whose content the checkout lacks: in a submodule, in Git LFS, or encrypted by
    * git-crypt.
    */
   void check(Path path) throws IOException {

@@ -6,7 +6,7 @@ import dev.signalbox.jobfile.JobFile.Result.Good;
 import dev.signalbox.jobfile.JobHints;
 import java.util.function.Consumer;
 
-/** Notices for options and text that are accepted but have no effect of their own. */
+/** Warns about job settings and options that are accepted but have no effect. */
 public final class Deprecations {
   private Deprecations() {}
 

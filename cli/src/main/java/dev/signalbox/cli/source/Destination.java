@@ -49,7 +49,10 @@ record Destination(boolean seesFiles, String worker, boolean hasDefaultDatabase)
     return new Destination(true, self, hasDefault);
   }
 
-  /** A namespace with its own OS user cannot work in this user's directories. */
+  /**
+   * Treats the server as remote if the namespace runs as its own OS user, which cannot work in this
+   * user's directories.
+   */
   Destination forNamespace(Session session, String namespace) {
     if (!seesFiles || !session.isSecured()) {
       return this;
@@ -66,7 +69,7 @@ record Destination(boolean seesFiles, String worker, boolean hasDefaultDatabase)
       if (e.exitCode() != ExitCode.USAGE) {
         throw e;
       }
-      // The namespace has no policy, or the caller has no role in it. The submission reports that.
+      // The namespace has no policy, or the caller has no role in it. Submitting reports either.
       return this;
     }
   }

@@ -19,7 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Finds the problems for which the SQL process would reject a program's extended statements. */
+/** Validates a program's extended statements, such as TO TRAIN, as the SQL process would. */
 public final class ExtendedProblems {
   private static final int PROBLEMS_MAX = 20;
 

@@ -111,7 +111,7 @@ final class GitIgnore {
     return lines.map(GitIgnore::asBytes).map(GitIgnore::rule).toList();
   }
 
-  /** JGit splits a class such as [^/] at its slash, and rejects a range such as [c-a]. */
+  /** Rewrites character classes that JGit mishandles: it splits [^/] and rejects [c-a]. */
   private static FastIgnoreRule rule(String line) {
     String adapted =
         CLASS
@@ -125,7 +125,7 @@ final class GitIgnore {
                                 range ->
                                     range.group().charAt(0) > range.group().charAt(2) ? "$1" : "$0")
                             .replace('/', '\0')));
-    // Any slash before the end anchors a pattern.
+    // Anchor the pattern explicitly, because the slash removed above would have anchored it.
     return new FastIgnoreRule(
         adapted.indexOf('\0') < 0 || line.startsWith("#")
             ? adapted

@@ -34,7 +34,7 @@ public final class ImportCheck {
   private final InputFile file;
   private final AssetFiles assets;
 
-  /** The tasks that one process can check. */
+  /** The key that groups tasks whose imports one Python process can check. */
   private record Group(String module, String requirements, String subdirectory) {}
 
   private ImportCheck(ProcessContext context, InputFile file, AssetFiles assets) {

@@ -14,8 +14,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The comment in which an imported job file lists its source files and their checksum. It detects
- * changed sources, with which the job would mix new code and outdated commands.
+ * Writes and checks the comment in which an imported job file lists its source files and their
+ * checksum. If the sources changed, the job would run new code with outdated commands.
  */
 public final class ImportedSources {
   private static final String START = "# Source files, checksum ";

@@ -55,7 +55,7 @@ public final class InputFile {
   private Optional<String> largeSqlFile = Optional.empty();
   private int linesBefore;
 
-  /** For a job that was compiled: the line of the Python file for each line of its text. */
+  /** For a job compiled from Python, the source line of each line of the generated job file. */
   private List<Integer> pythonLines = List.of();
 
   /** The jobs of a Python file that has several. */
@@ -155,7 +155,7 @@ public final class InputFile {
     return jobs;
   }
 
-  /** One input for each job of a file that a search has found. */
+  /** Returns an input for each job in a file that a directory search has found. */
   public static List<InputFile> found(ProcessContext context, String file) {
     return file.endsWith(".py") ? compile(context, file) : read(context, file).documents();
   }
@@ -271,7 +271,6 @@ public final class InputFile {
     tree = allowed;
   }
 
-  /** Returns the job if it is valid, and otherwise fails with its problems. */
   public static JobFile.Result.Good requireValid(JobFile.Result result, String file) {
     return switch (result) {
       case JobFile.Result.Good good -> good;

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 public record JobDirectory(List<String> jobs, List<String> skipped) {
   private static final int NAMES_SHOWN = 10;
 
-  /** The returned paths start with {@code shown}. */
+  /** Searches the directory for job files. The returned paths start with {@code shown}. */
   public static JobDirectory search(Path directory, String shown) {
     return search(directory, shown, SourceTree.ANYWHERE);
   }

@@ -163,7 +163,7 @@ public final class JobFiles {
     }
   }
 
-  /** The text search avoids parsing thousands of files that the server parses anyway. */
+  /** Prints deprecation notices. A text search comes first, to avoid parsing thousands of files. */
   private static void printNotices(Session session, InputFile file) {
     String text = file.exactText();
     if (text.contains("parallel") || JobHints.mayApply(text)) {
@@ -184,7 +184,7 @@ public final class JobFiles {
       if (JobFile.parse(file.bytes(), defaults) instanceof Good good) {
         upload.warn(good.spec(), assets, file.shownName());
       } else if (AssetFiles.mayBeNamedIn(file.exactText())) {
-        // Validate locally, because the server would accept a job with only some of its files.
+        // Fail here: parsing may have collected only some assets, which the server would accept.
         List<String> problems = problems(context, files);
         if (!problems.isEmpty()) {
           throw CliException.usage(formatProblems(problems));
@@ -258,7 +258,7 @@ public final class JobFiles {
         .build();
   }
 
-  /** One input for each job. */
+  /** Reads the files and directories, and returns an input for each job. */
   private static List<InputFile> read(
       ProcessContext context, List<String> paths, SourceTree tree, Consumer<String> notices) {
     List<InputFile> files = new ArrayList<>();

@@ -122,7 +122,7 @@ public final class JobSource {
     Good good = InputFile.requireValid(file.parse(defaults), file.shownName());
     Deprecations.check(session.link()::notice, file.shownName(), good);
     override(good.spec().name(), request);
-    // Only the server knows the parameters of a schedule or of an earlier run.
+    // Skip the parameter check if a schedule or an earlier run supplies values on the server.
     if (options.from.isEmpty()
         && (good.schedule().isNone()
             || JobParameters.required(good.spec()).stream()

@@ -39,7 +39,7 @@ final class JobUpload {
     return destination;
   }
 
-  /** The upload for a job file, which may name its own namespace. */
+  /** Returns the uploader for the job's namespace, which decides whether local paths work. */
   JobUpload forFile(InputFile file, String name) {
     if (!destination.seesFiles() || !session.isSecured()) {
       return this;

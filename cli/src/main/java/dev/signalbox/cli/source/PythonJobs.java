@@ -50,8 +50,8 @@ final class PythonJobs {
   }
 
   /**
-   * The nearest directory with a project's dependencies. It is inside the file's repository, or
-   * without one at most one directory above the file.
+   * Finds the nearest directory with a pyproject.toml or requirements.txt. The search stops at the
+   * git root or, outside a repository, at the parent directory.
    */
   static Optional<Path> projectOf(Path directory) {
     List<Path> above = new ArrayList<>();

@@ -35,7 +35,7 @@ public record PythonTool(ProcessContext context, Path directory) {
     return variables;
   }
 
-  /** Returns the tool's answer. What the user's code prints goes to standard error. */
+  /** Runs a tool, and returns its JSON result. Output of the user's code goes to stderr. */
   JsonNode ask(RunnerCall.Kind kind, Map<String, String> options, List<String> items) {
     try {
       Path script = Files.createTempFile("signalbox", ".py");

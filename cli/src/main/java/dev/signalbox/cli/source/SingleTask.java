@@ -53,9 +53,8 @@ public final class SingleTask {
   }
 
   /**
-   * Puts the task into the request.
-   *
-   * @param named assets, relative to the directory
+   * Adds the task to the request.
+   * @param named files to send with the task, relative to its directory
    */
   public void addTo(RunRequest.Builder request, List<String> named) {
     List<String> assets = new ArrayList<>(named);

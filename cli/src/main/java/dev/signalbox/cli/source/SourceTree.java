@@ -57,7 +57,10 @@ final class SourceTree {
     return ("/" + from.relativize(file.toRealPath()) + "/").contains("/" + GitIgnore.GIT + "/");
   }
 
-  /** Outside a repository, rules apply from the directory that holds both the root and the job. */
+  /**
+   * Loads the .gitignore rules for {@code root}. Outside a repository, they apply from the common
+   * ancestor of {@code root} and the job's directory.
+   */
   GitIgnore ignoreRules(Path root, Path jobDirectory, List<String> overrides) throws IOException {
     Path real = root.toRealPath();
     Path job = jobDirectory.toRealPath();

@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
 public final class TestedJob {
   private TestedJob() {}
 
-  /** Uploads the job's large assets, if it has any. */
+  /** Builds the job's document for the test server, and uploads any large assets. */
   public static JobDocument document(JobDefinition job, Session session) {
     JobSpec spec = job.spec();
     Map<String, Object> keys =

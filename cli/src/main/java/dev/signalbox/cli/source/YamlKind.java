@@ -62,7 +62,7 @@ enum YamlKind {
           .flatMap(List::stream)
           .toList();
 
-  /** Avoids parsing thousands of ordinary job files. */
+  /** A fast check that avoids parsing thousands of ordinary job files. */
   private static final Pattern OBVIOUS_JOB = Pattern.compile("(?m)^(tasks|script|command|sql):");
 
   private static final Pattern TOP_LEVEL_KEY = Pattern.compile("(?m)^[\"']?([\\w-]+)");

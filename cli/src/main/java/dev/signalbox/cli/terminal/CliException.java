@@ -23,7 +23,6 @@ public final class CliException extends RuntimeException {
     this.exitCode = exitCode;
   }
 
-  /** Bad input or usage. */
   public static CliException usage(ErrorCode code, String text) {
     return usage(code.message(text));
   }

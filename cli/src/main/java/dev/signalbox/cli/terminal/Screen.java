@@ -48,7 +48,7 @@ public final class Screen {
     write(bytes, true);
   }
 
-  /** Only for the output of tasks, which is passed on unchanged. */
+  /** Writes unescaped bytes to stderr. Use this only for the logs of tasks. */
   public synchronized void err(byte[] bytes) {
     write(bytes, false);
   }

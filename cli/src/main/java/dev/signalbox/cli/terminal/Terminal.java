@@ -44,7 +44,7 @@ public record Terminal(
     return new Style(colours && errIsTerminal);
   }
 
-  /** A file gets the exact text; a terminal gets no control sequence other than our colours. */
+  /** Prints to stdout. On a terminal, control sequences other than colours are escaped. */
   public void printOut(String text) {
     write(out, outBytes(text));
   }
@@ -88,7 +88,6 @@ public record Terminal(
     }
   }
 
-  /** What is thrown when output cannot be written. */
   public static OutputClosed closed(IOException cause) {
     return new OutputClosed(cause);
   }
@@ -113,7 +112,7 @@ public record Terminal(
     public Optional<String> reason() {
       String message = String.valueOf(getMessage());
       boolean left = message.contains("Broken pipe") || message.contains("Connection reset");
-      // An error cannot be shown on a closed terminal either.
+      // Treat a closed terminal like a closed pipe: no error could be shown on it.
       boolean hungUp = message.contains("Input/output error");
       return left || hungUp ? Optional.empty() : Optional.of(message.replaceFirst("^.*: ", ""));
     }

@@ -26,7 +26,7 @@ public final class TtyCheck {
     }
   }
 
-  /** For systems without /proc. {@code System.console} cannot tell the descriptors apart. */
+  /** The fallback without /proc. {@code System.console} cannot check a single descriptor. */
   @SuppressWarnings("restricted") // The launcher enables native access.
   private static boolean isatty(int descriptor) {
     Linker linker = Linker.nativeLinker();

@@ -6,7 +6,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** The terminal window's size. */
 public interface WindowSize {
   int COLUMNS_DEFAULT = 80;
   int LINES_DEFAULT = 24;
@@ -26,7 +25,6 @@ public interface WindowSize {
     return new Stty(environment);
   }
 
-  /** A size that does not change. */
   record Fixed(int columns, int lines) implements WindowSize {}
 
   /** Queries the size with stty, which is portable. */

@@ -1,6 +1,6 @@
 /**
- * Where output goes: the two streams, whether each is a terminal, its width, colours, and the frame
- * that is redrawn in place.
+ * Terminal output: stdout and stderr, terminal detection, width, colours, and the live progress
+ * display.
  */
 @org.jspecify.annotations.NullMarked
 package dev.signalbox.cli.terminal;

@@ -34,7 +34,7 @@ public final class ProtoJson {
     try {
       return printer.sortingMapKeys().includingDefaultValueFields(always()).print(message);
     } catch (InvalidProtocolBufferException e) {
-      // Only an Any of an unknown type can cause it, and the API has none.
+      // Unreachable: only a protobuf Any of an unknown type fails, and the API has none.
       throw new IllegalStateException(e);
     }
   }

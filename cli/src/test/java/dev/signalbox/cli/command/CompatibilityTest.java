@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Options and output of earlier releases, and this client against their servers. */
+/** Tests that older releases' options and output still work, as do calls to older servers. */
 class CompatibilityTest extends ServerFixture {
   @BeforeEach
   void writeFiles() throws IOException {

@@ -19,8 +19,8 @@ class GraphCommandTest extends ServerFixture {
     var ended = sessions.run("graph", "wide.yaml");
     assertThat(ended.code()).as(ended.err()).isZero();
     assertThat(ended.out().lines().mapToInt(String::length).max().orElseThrow()).isLessThan(200);
-    // Each task has its own line. All but the final task's parent in the tree are also listed as
-    // its dependencies.
+    // Each part appears twice: on its own line, and as a dependency of "end". The parent of "end"
+    // in the tree appears only once.
     assertThat(ended.out().split("part", -1)).hasSize(2 * 1000);
   }
 }

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class TerminalEscapesTest extends ServerFixture {
-  /** Sets the window's title, a colour that the client uses too, and an 8-bit sequence. */
+  /** Escape sequences: a window title, a colour that the CLI also uses, and an 8-bit CSI. */
   private static final String ESCAPES = "\u001b]0;x\u0007\u001b[31mRED\u009b2J";
 
   private static void assertShownAsText(Ended ended) {

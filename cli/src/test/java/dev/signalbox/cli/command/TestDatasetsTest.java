@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Datasets in the commands that need no server. */
+/** Tests dataset support in the commands that need no server. */
 class TestDatasetsTest {
   private static final String PIPELINE =
       """

@@ -25,7 +25,7 @@ class TestStubsTest {
 
   @TempDir Path directory;
 
-  /** Each line has the keys of one test, except {@code run}. */
+  /** Runs one job test per line, and returns the output. A line has YAML keys, except "run". */
   private String test(String job, String lines) throws IOException {
     StringBuilder file = new StringBuilder("tests:\n");
     List<String> tests = lines.lines().toList();

@@ -24,7 +24,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What the client sends again after its first call has failed. */
+/** Tests which calls the client resends after a failure. */
 final class LostResponseTest {
   private final AtomicInteger calls = new AtomicInteger();
   private final Server server;

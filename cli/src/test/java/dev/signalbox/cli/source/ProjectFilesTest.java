@@ -130,7 +130,7 @@ class ProjectFilesTest {
     write("jobs/other.yaml", "script: x\n" + assets);
     assertThat(sent(assets)).isEmpty();
     assertThat(load()).allMatch(JobDocument::hasAssetArchive);
-    // Once for each of the two loads.
+    // The two jobs share one archive, stored once by sent() and once by load().
     assertThat(archived).containsExactly("etl/a.sql", "etl/a.sql");
   }
 

@@ -9,7 +9,7 @@ import java.util.List;
 
 /** Resolves names, and looks up schemas and tables. */
 public final class Catalog {
-  /** SQLFlow's programs use this schema without creating it. */
+  /** The schema for trained models, which SQLFlow programs use without creating it. */
   public static final String MODEL_SCHEMA = "sqlflow_models";
 
   /** The first column of a table that stores a trained model. No other table starts with it. */
@@ -233,8 +233,8 @@ public final class Catalog {
   }
 
   /**
-   * The tables whose rows would change if this one's were deleted. PostgreSQL and DuckDB reject
-   * that themselves.
+   * The tables to which deleting this table's rows would cascade. Empty for PostgreSQL and DuckDB,
+   * which reject the operation themselves.
    */
   public List<String> cascadesTo(TableName name) throws SQLException {
     return switch (session.product()) {
@@ -250,7 +250,7 @@ public final class Catalog {
     };
   }
 
-  /** False for MySQL's engines such as MyISAM. */
+  /** False for MySQL's non-transactional storage engines, such as MyISAM. */
   public boolean canRollBack(TableName name) throws SQLException {
     return session.product() != Product.MYSQL
         || session
@@ -298,7 +298,7 @@ public final class Catalog {
     String standard = "comment on table " + session.quote(name) + " is '" + text + "'";
     String statement =
         switch (session.product()) {
-          // An attached database of another kind may have no comments.
+          // A non-DuckDB database attached to DuckDB may not support comments.
           case DUCKDB ->
               session.string(
                   "select ? from duckdb_databases() where lower(database_name) = lower(?) and type = 'duckdb'",

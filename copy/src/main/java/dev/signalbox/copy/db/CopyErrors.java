@@ -3,7 +3,7 @@ package dev.signalbox.copy.db;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.sql.extended.ExtendedException;
 
-/** The errors of a copy that are not the database's own. */
+/** Creates the errors that a table copy raises itself, as opposed to database errors. */
 public final class CopyErrors {
   private CopyErrors() {}
 

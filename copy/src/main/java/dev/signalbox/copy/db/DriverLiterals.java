@@ -29,7 +29,7 @@ public final class DriverLiterals {
     return Set.of(Dialect.TRINO, Dialect.SPARK, Dialect.HIVE, Dialect.CLICKHOUSE).contains(engine);
   }
 
-  /** The SQL for a result of {@link Conversion}. */
+  /** Renders a value that {@link Conversion} has produced as a SQL literal. */
   public static String of(Object value, TargetColumn column, Dialect engine) {
     if (value instanceof byte[] bytes) {
       return (engine == Dialect.TRINO ? "from_hex('" : "unhex('")
@@ -49,7 +49,7 @@ public final class DriverLiterals {
     if (id == TypeId.JSON && engine != Dialect.CLICKHOUSE) {
       return (engine == Dialect.TRINO ? "json_parse(" : "parse_json(") + text + ")";
     }
-    // ClickHouse casts invalid text to NULL if the type allows that.
+    // Strip Nullable, or ClickHouse would cast invalid text to NULL instead of failing.
     String type =
         column.type().precision() > 0
             ? column.type().toString()

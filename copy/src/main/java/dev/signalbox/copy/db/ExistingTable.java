@@ -31,7 +31,10 @@ public record ExistingTable(
       Pattern.compile(
           "NOT|CHECK|PRIMARY|UNIQUE|REFERENCES|CONSTRAINT|GENERATED|AS|STRICT|WITHOUT|PARTITION|VERSIONING|INVISIBLE");
 
-  /** Defaults, constraints, views and publications are all in {@code pg_depend}. */
+  /**
+   * Finds the table only if its column names and types fully define it. The check of {@code
+   * pg_depend} covers defaults, constraints, views and publications.
+   */
   private static final String PLAIN_IN_POSTGRES =
       """
       select 1 from pg_catalog.pg_class c where c.oid = ?::regclass
@@ -163,7 +166,7 @@ public record ExistingTable(
         .isEmpty();
   }
 
-  /** Whether MySQL's CREATE TABLE … LIKE would leave a trigger or a foreign key behind. */
+  /** Whether the table has a trigger or foreign key, which CREATE TABLE … LIKE would not copy. */
   public static boolean hasLinksInMySql(Session session, TableName table) throws SQLException {
     return !session
         .strings(

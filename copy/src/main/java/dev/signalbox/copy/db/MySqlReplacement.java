@@ -90,7 +90,7 @@ final class MySqlReplacement implements Replacement {
     try {
       session.control(drop(old));
     } catch (SQLException e) {
-      // The target is replaced, so the statement has succeeded.
+      // Only warn, because the target has already been replaced.
       session.log("Warning: cannot drop the previous table " + old.table() + ": " + e.getMessage());
     }
     unlock(staging.table());

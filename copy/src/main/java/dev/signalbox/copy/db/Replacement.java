@@ -32,7 +32,7 @@ public sealed interface Replacement
   /** Waits for other writers, if {@link #begin} has not. */
   default void excludeWriters() throws SQLException {}
 
-  /** Fails if the staging table could not be committed. {@link #abort} must follow. */
+  /** Checks in advance that the staging table can be committed. Call {@link #abort} afterwards. */
   default void rehearse() throws SQLException {}
 
   /** Gives the staging table the target's name. */

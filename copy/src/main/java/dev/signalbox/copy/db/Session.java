@@ -57,12 +57,12 @@ public final class Session {
     this.product = productOf(database);
   }
 
-  /** The release-specific rules of the job that runs the copy. */
+  /** Which Signalbox release's behaviour the copying job expects. */
   public JobRules rules() {
     return rules;
   }
 
-  /** Logs how release 0.4 differed, if the job may have been written for either release. */
+  /** Warns of a difference from release 0.4, if the job's intended release is unknown. */
   public void warnOfRules(String difference) {
     if (rules == JobRules.UNKNOWN) {
       log("Warning: " + JobRules.warning(difference) + ".");

@@ -52,8 +52,7 @@ public final class TargetName {
   private static List<List<String>> searchPath(Session session) throws SQLException, IOException {
     List<List<String>> schemas = new ArrayList<>();
     switch (session.product()) {
-      // Run this like a statement of the program, so that the program's settings also apply behind
-      // a connection pooler.
+      // Use session.query, so that the user's SET statements apply behind a connection pooler too.
       case POSTGRES ->
           session.query(
               "select s::text from unnest(current_schemas(false)) s where s not like 'pg!_temp%' escape '!'",

@@ -4,9 +4,9 @@ import java.sql.SQLException;
 import java.util.UUID;
 
 /**
- * Replaces a table on Trino or Spark with two renames. They have neither transactions nor locks, so
- * a writer creates an empty table as its lock. The name of that table's column says when the lock
- * expires.
+ * Replaces a table on Trino or Spark with two renames. These engines have neither transactions nor
+ * locks, so a writer creates an empty table as its lock. The name of that table's column says when
+ * the lock expires.
  */
 final class WarehouseReplacement implements Replacement {
   private static final long LOCK_MS = 600_000;
@@ -104,7 +104,8 @@ final class WarehouseReplacement implements Replacement {
   }
 
   /**
-   * Returns the lock holder's claim; empty if there is no lock, or it is dropped while being read.
+   * Returns the lock table's column name, which has the expiry and the owner's id. Empty if there
+   * is no lock, or it is dropped while being read.
    */
   private String holder(Throwable failure) {
     try {

@@ -24,7 +24,7 @@ public final class CsvWriter implements Closeable {
     this(file, names, false);
   }
 
-  /** Release 0.4 put quotes around every name that is not one ASCII word. */
+  /** Writes the header. With {@code asRelease04}, any name that is not one ASCII word is quoted. */
   public CsvWriter(Path file, List<String> names, boolean asRelease04) throws IOException {
     out = Files.newBufferedWriter(file);
     // Quote header names only where needed: if every field were quoted, quotes would no longer

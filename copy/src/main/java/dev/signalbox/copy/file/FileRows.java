@@ -29,7 +29,7 @@ public final class FileRows implements RowSource {
 
   public FileRows(Path path, FileKind kind, FileFormat format, Cancellation cancellation)
       throws IOException {
-    // Unlike a channel, this stream survives the interrupt of a cancellation.
+    // Unlike a FileChannel, FileInputStream stays open when cancellation interrupts the thread.
     FileLayout layout =
         kind == FileKind.XLSX
             ? Workbook.layout(path, format)

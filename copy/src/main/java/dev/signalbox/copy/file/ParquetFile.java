@@ -29,7 +29,7 @@ import org.apache.arrow.vector.types.pojo.Field;
 
 /** Reads and writes Parquet files with an empty DuckDB database. */
 public final class ParquetFile {
-  /** DuckDB holds a row group in memory. */
+  /** Limits a row group's size, because DuckDB buffers the whole group in memory. */
   private static final int ROW_GROUP_BYTES = 16 << 20;
 
   private static final int ROW_GROUP_ROWS = 122_880;
@@ -99,7 +99,7 @@ public final class ParquetFile {
     return parts;
   }
 
-  /** Nanoseconds have a narrower range of years, so they are used only where a value needs them. */
+  /** Whether any INT96 timestamp needs nanoseconds, whose type covers fewer years. */
   private boolean hasNanoseconds(List<Part> parts) throws SQLException {
     String anywhere =
         parts.stream()

@@ -44,7 +44,7 @@ record SheetSettings(boolean uncalculated, Map<Integer, List<CellRangeAddress>> 
     }
   }
 
-  /** For each element of that name, the values of some attributes. */
+  /** Returns the attributes {@code names} of each matching XML element in the zip entry. */
   private static List<List<String>> attributes(
       ZipFile zip, String part, String element, String... names)
       throws IOException, XMLStreamException {

@@ -44,10 +44,13 @@ import org.jspecify.annotations.Nullable;
 final class Workbook implements Lines {
   private static final long DAY_MS = 86_400_000;
 
-  /** Excel counts 29 February 1900, which did not exist. */
+  /** The serial number of 1 March 1900. Excel counts 29 February 1900, which did not exist. */
   private static final int FIRST_TRUE_DAY = 61;
 
-  /** Quoted text, escaped characters, and colours, conditions and locales in brackets. */
+  /**
+   * Matches the parts of a number format that do not affect its type: quoted text, escapes, and
+   * bracketed colours, conditions and locales.
+   */
   private static final Pattern LITERALS =
       Pattern.compile("(?i)\"[^\"]*\"|[\\\\_*].|\\[(?![hms]+\\])[^\\]]*\\]|general");
 
@@ -64,7 +67,7 @@ final class Workbook implements Lines {
   private final int skip;
   private final Map<String, Shown> formats = new HashMap<>();
 
-  /** What a number format shows. */
+  /** How an Excel number format displays its value. */
   private enum Shown {
     NUMBER,
     PADDED,
@@ -218,7 +221,7 @@ final class Workbook implements Lines {
   private Field number(BigDecimal number, Cell cell) {
     String format = Objects.requireNonNullElse(cell.getDataFormatString(), "");
     Shown shown = formats.computeIfAbsent(format, Workbook::shown);
-    // Excel writes 17 digits of a double, and other programs write all digits of an integer.
+    // Keep all digits of an integer. Shorten other numbers, which Excel saves with 17 digits.
     String digits =
         number.scale() == 0 ? number.toPlainString() : Doubles.text(number.doubleValue());
     if (shown == Shown.PADDED && digits.matches("\\d+")) {

@@ -46,7 +46,10 @@ final class AppendLog {
     this.used = order.spec().mode() == Mode.APPEND && order.spec().atomic();
   }
 
-  /** The replacement must hold the target's lock, so that an earlier attempt has ended. */
+  /**
+   * Looks up whether an earlier attempt has committed this append. The caller must hold the
+   * target's lock, which guarantees that any such attempt has ended.
+   */
   void open(Replacement replacement, boolean targetExists) throws SQLException {
     if (!used) {
       return;

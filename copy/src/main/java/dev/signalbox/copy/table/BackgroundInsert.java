@@ -16,8 +16,8 @@ import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a {@link BulkInsert} on a thread of its own, so that the next rows are read and converted
- * while the database works. It retains the arrays of its rows.
+ * Runs a {@link BulkInsert} on its own thread, so that the next rows are read and converted while
+ * the database works. Callers must not reuse the row arrays.
  */
 final class BackgroundInsert implements BulkInsert {
   private static final int BATCH_BYTES = 256 * 1024;

@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
 
 /** Updates and adds rows by their keys. Unlike an upsert, it needs no unique index. */
 final class Merge {
-  /** A SQLite expression for the zone offset of the timestamp {@code #}. */
+  /** A SQLite expression for a timestamp's zone offset. {@code #} stands for the column. */
   private static final String OFFSET = "ltrim(substr(#, 20), '.0123456789')";
 
   /**
@@ -45,8 +45,8 @@ final class Merge {
   private final List<String> others;
 
   /**
-   * A normalizing expression for each key column that needs one, because SQLite compares values by
-   * their spelling.
+   * A normalizing expression for each key column that needs one, because SQLite treats differently
+   * formatted equal values as distinct.
    */
   private final Map<String, String> normalForms = new LinkedHashMap<>();
 
@@ -84,8 +84,8 @@ final class Merge {
   }
 
   /**
-   * Updates the rows that exist, and returns the clauses that select the others from the staged
-   * table, whose alias is {@code s}. Empty if there are known to be none.
+   * Updates the target's matching rows, and returns the JOIN and WHERE clauses that select the new
+   * rows from the staging table, aliased {@code s}. Empty if there are known to be none.
    */
   Optional<String> update() throws SQLException, IOException {
     if (session.product() == Product.POSTGRES) {
@@ -120,9 +120,7 @@ final class Merge {
     return normalForms.getOrDefault(key, "#").replace("#", alias + session.quote(key));
   }
 
-  /**
-   * Rewrites staged keys without an exact match to the target table's spelling of the same value.
-   */
+  /** Rewrites staged keys without an exact match to the target table's format of that value. */
   private void respell(String key) throws SQLException {
     String index = session.quote(staged.sibling("_signalbox_spelling"));
     session.execute(
@@ -151,7 +149,7 @@ final class Merge {
 
   private void requireDistinctKeys() throws SQLException, IOException {
     String names = session.quote(keys, ", ");
-    // SQLite's staged table lacks the collations, which the first part of a union supplies.
+    // SQLite's staging table lacks the target's collations. A UNION with the target adds them.
     String source =
         session.product() == Product.SQLITE
             ? "(select %1$s from %2$s where 0 union all select %1$s from %3$s)"

@@ -21,9 +21,7 @@ public final class NewTable {
         .toList();
   }
 
-  /**
-   * Fills a table that has exactly the columns of the rows, and logs those that lose their type.
-   */
+  /** Fills a table whose columns match the rows, and logs any column that loses its type. */
   public static void fill(Session session, TableName table, RowSource rows)
       throws SQLException, IOException {
     List<SourceColumn> sources = rows.columns(session.product(), false);

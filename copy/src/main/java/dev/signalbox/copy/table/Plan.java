@@ -3,12 +3,11 @@ package dev.signalbox.copy.table;
 import java.util.List;
 
 /**
- * How the rows reach a table.
- *
- * @param statements create or change a table before the rows are written
- * @param needsAllRows whether the statements cannot be undone or lock out the source, so that the
- *     rows must have been read before
- * @param notes for the log, after the commit
+ * How rows are loaded into a table.
+ * @param statements SQL that prepares the table before the rows are written
+ * @param needsAllRows whether all rows must be read first, because the statements cannot be undone
+ * or would block the source
+ * @param notes messages to log after the commit
  */
 record Plan(Route route, List<String> statements, boolean needsAllRows, List<String> notes) {
   enum Route {

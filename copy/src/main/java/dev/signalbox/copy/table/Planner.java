@@ -44,7 +44,7 @@ final class Planner {
   /** The existing table; set only in replace mode. */
   private final @Nullable ExistingTable old;
 
-  /** Whether a staging table can take the old one's place without a loss. */
+  /** Whether a staging table can replace the existing one without losing grants or triggers. */
   private final boolean swappable;
 
   /**
@@ -53,10 +53,10 @@ final class Planner {
    */
   private final boolean disposable;
 
-  /** The text columns that an earlier file has left without a value, and so without a type. */
+  /** Columns that are text only because an earlier file had no values to infer a type from. */
   private final Set<String> untyped = new HashSet<>();
 
-  /** The target must be locked against other copies. */
+  /** The caller must hold the target table's lock, which excludes other copies. */
   Planner(Session session, CopySpec spec, TableName target) throws SQLException {
     this.session = session;
     this.product = session.product();
@@ -105,7 +105,7 @@ final class Planner {
     return table != null && result.stream().allMatch(each -> column(table, each).isEmpty());
   }
 
-  /** The columns of a table that may be changed if values do not fit them; otherwise empty. */
+  /** The existing table's columns if their types may be changed to fit values; else empty. */
   List<TargetColumn> adaptableColumns() {
     return (old != null && (old.marked() || old.plain())) ? old.columns() : List.of();
   }
@@ -217,8 +217,8 @@ final class Planner {
       return recreate(table, result, changed);
     }
     changed.removeIf(each -> !canAlter(table, each));
-    // Do not widen if columns are both added and missing: after a rename, readers would find the
-    // old column empty.
+    // Do not alter the table if columns are both added and missing. That suggests a rename, and
+    // readers would find the old column empty.
     boolean widens =
         (table.marked() || (disposable && changed.isEmpty()))
             && (added.isEmpty() ? !changed.isEmpty() : missing.isEmpty())
@@ -242,7 +242,10 @@ final class Planner {
     return TargetColumn.find(table.columns(), column.name());
   }
 
-  /** One bad value must not turn a column of numbers or dates into text. */
+  /**
+   * Whether the column may change to the source's type. An inferred type must not turn numbers or
+   * dates into text, because one bad value could cause that.
+   */
   private static boolean mayChange(SourceColumn source, TargetColumn column, boolean own) {
     TypeId from = SqlTypes.family(source.type().id());
     TypeId to = SqlTypes.family(column.type().id());
@@ -253,7 +256,7 @@ final class Planner {
         && (NUMBERS.containsAll(List.of(from, to)) || TIMESTAMPS.containsAll(List.of(from, to)));
   }
 
-  /** Whether the result has a type where the table has text, or the other way round. */
+  /** Whether exactly one of the source column and the target column has a text type. */
   private boolean crossesText(SourceColumn source, TargetColumn column) {
     return (source.evidence() == Evidence.DECLARED
             || (source.evidence() == Evidence.GUESSED && untyped.contains(column.name())))

@@ -41,7 +41,7 @@ public final class PostgresPipe {
   private final TableLoad load;
   private long rows;
 
-  /** Closing the target's connection discards what is not committed. */
+  /** The pipe needs no rollback: closing the target's connection discards uncommitted rows. */
   public PostgresPipe(Session source, Session target, CopyOrder order, TableName table)
       throws SQLException {
     this.source = source;
@@ -49,7 +49,7 @@ public final class PostgresPipe {
     this.load = new TableLoad(target, order, table);
   }
 
-  /** Redshift and CockroachDB speak the protocol without binary COPY. */
+  /** Whether binary COPY works. Redshift and CockroachDB use the protocol but lack it. */
   public static boolean supports(Session session) throws SQLException {
     return session.product() == Product.POSTGRES
         && driver(session).getParameterStatus("crdb_version") == null
@@ -60,7 +60,9 @@ public final class PostgresPipe {
     return session.database().connection().unwrap(PGConnection.class);
   }
 
-  /** Returns false, without having run the query, if its values need to be converted or checked. */
+  /**
+   * Copies the query's rows. Returns false without running it if values need conversion or checks.
+   */
   public boolean transfer(String query) throws SQLException, IOException {
     List<Column> result = describe(query);
     // Columns that set task outputs must be decoded, so they rule out the binary path.
@@ -114,7 +116,7 @@ public final class PostgresPipe {
             ""));
   }
 
-  /** A column that keeps its type in a new table, if every PostgreSQL database has that type. */
+  /** Makes the column keep its PostgreSQL type in a new table, if that type is built in. */
   public static SourceColumn withOwnType(SourceColumn column) {
     String type = plain(column.typeName());
     return PORTABLE.matcher(type).matches()
@@ -201,7 +203,7 @@ public final class PostgresPipe {
         }
         send(in, buffer, true);
       } catch (ExtendedException e) {
-        // The connection cannot do anything else while its COPY runs.
+        // Abort the source connection, which accepts no commands during an unfinished COPY.
         source.database().connection().abort(Runnable::run);
         throw e;
       }
@@ -240,7 +242,7 @@ public final class PostgresPipe {
     return rows;
   }
 
-  /** Returns the task outputs of the attempt that has committed. */
+  /** Commits and returns the task outputs, or an earlier attempt's if that already appended. */
   public Map<String, String> commit(Map<String, String> outputs) throws SQLException, IOException {
     return load.commit(outputs);
   }

@@ -10,7 +10,6 @@ import java.util.List;
 
 /** The rows of a copy. Their column types can change until the last row has been read. */
 public interface RowSource {
-  /** Takes one row at a time. */
   @FunctionalInterface
   interface Sink {
     void add(List<Value> row) throws SQLException, IOException;
@@ -18,9 +17,8 @@ public interface RowSource {
 
   /**
    * The columns, with types that hold all values so far.
-   *
-   * @param product where a table may be created for them
-   * @param grows whether later copies add their values to that table
+   * @param product the kind of database in which a table may be created
+   * @param grows whether later copies add rows to that table
    */
   List<SourceColumn> columns(Product product, boolean grows);
 
@@ -44,7 +42,7 @@ public interface RowSource {
    */
   void read(List<TypeId> targets, boolean again, Sink sink) throws SQLException, IOException;
 
-  /** Whether the column names could be a title or a row of data. */
+  /** Whether the header row was guessed, and so could really be a title or data. */
   default boolean hasGuessedHeader() {
     return false;
   }
@@ -54,7 +52,7 @@ public interface RowSource {
     return "row " + row;
   }
 
-  /** What to do about a value that does not fit. */
+  /** The advice for the error message about a value that does not fit its column. */
   default String advice() {
     return "Cast it in the query, or change the table";
   }

@@ -95,7 +95,7 @@ final class Sequences {
       session.execute("select setval(" + sequence + ", " + new BigInteger(value) + ")");
       return true;
     } catch (SQLException e) {
-      // Other errors may have ended the transaction.
+      // Tolerate only a syntax or access error. Others may have ended the transaction.
       if (!"42000".equals(e.getSQLState())) {
         throw e;
       }

@@ -43,7 +43,7 @@ public final class TableLoad implements AutoCloseable {
   private final List<String> notes = new ArrayList<>();
   private Route route = Route.DIRECT;
 
-  /** The table that gets the rows in the end: the target, or the one that takes its name. */
+  /** The rows' final table: the target, or the staging table that will replace it. */
   private TableName table;
 
   /** Where the rows are written first. */
@@ -145,7 +145,7 @@ public final class TableLoad implements AutoCloseable {
     }
   }
 
-  /** Waits for other copies into the table. */
+  /** Locks the target table, waiting for other copies, and returns a planner for it. */
   Planner begin() throws SQLException {
     if (session.product() == Product.MYSQL) {
       session.control(
@@ -392,7 +392,7 @@ public final class TableLoad implements AutoCloseable {
                 clauses));
   }
 
-  /** Rolls back. If that fails, closing the connection does. */
+  /** Rolls back an uncommitted load. If that fails, closing the connection rolls it back. */
   @Override
   public void close() {
     if (open) {

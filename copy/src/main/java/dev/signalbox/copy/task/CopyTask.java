@@ -50,8 +50,8 @@ import java.util.zip.ZipException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connects a query or a file to a table or an artifact. Rows stream into the target's transaction,
- * which commits after the source is closed.
+ * Copies a query result or a file into a table or an output file. Rows stream into the target's
+ * transaction, which commits after the source is closed.
  */
 public final class CopyTask implements Copy {
   private static final String ROWS_OUTPUT = "rows";
@@ -61,12 +61,12 @@ public final class CopyTask implements Copy {
   private final CopySpec spec;
   private final boolean embedded;
 
-  /** Whether the job has the rules of release 0.4. */
+  /** Whether the job expects the behaviour of release 0.4. */
   private final boolean old;
 
   private @Nullable Session target;
 
-  /** The table as the program's own connection sees it, if the data source is the same. */
+  /** The target table as resolved on the query's connection, if both use one data source. */
   private @Nullable TableName chosen;
 
   private @Nullable TypedRows spool;
@@ -95,7 +95,7 @@ public final class CopyTask implements Copy {
   public void check(Database database) throws RejectedException, InterruptedException {
     try {
       checkArtifact();
-      // An embedded database always has transactions, and opening it may lock the source.
+      // Skip an embedded target: it always has transactions, and opening it may lock the source.
       if (embedded) {
         return;
       }
@@ -164,7 +164,7 @@ public final class CopyTask implements Copy {
     try {
       chooseTable(source);
       if (!tryPipe(source, query.body().text())) {
-        // A server may end a connection that is idle during a long query.
+        // Close the target for now: its server may drop a connection that idles during the query.
         closeTarget();
         read(source, query.body().text(), old ? UnaryOperator.identity() : withoutOutputs);
       }
@@ -179,7 +179,7 @@ public final class CopyTask implements Copy {
     }
   }
 
-  /** Carries a rejection out of the reader of the source's result. */
+  /** Carries a target's error, unchecked, out of the callback that reads the source's rows. */
   private static final class TargetFailure extends RuntimeException {
     private static final long serialVersionUID = 1;
 

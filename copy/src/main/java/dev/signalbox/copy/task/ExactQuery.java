@@ -149,7 +149,7 @@ final class ExactQuery {
     private final List<Column> columns = new ArrayList<>();
     private final List<Origin> origins = new ArrayList<>();
 
-    /** The positions of the columns whose values change. */
+    /** The indexes of the money and TIMESTAMP columns whose values must be rewritten. */
     private final List<Integer> adjusted = new ArrayList<>();
 
     Adjusted(Rows rows) {

@@ -54,7 +54,7 @@ final class Release04Files {
     return rows;
   }
 
-  /** Empty if release 0.4 rejected the file. */
+  /** Reads the file as release 0.4 did, or returns empty if that release would reject it. */
   static Optional<TypedRows> tryRead(Path file, TypedRows rows, Cancellation cancellation)
       throws IOException, SQLException {
     try {

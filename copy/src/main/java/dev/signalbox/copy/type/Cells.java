@@ -18,7 +18,7 @@ public final class Cells {
 
   private Cells() {}
 
-  /** The text from which the database reads the cell. */
+  /** Formats a value as text that the database can parse. */
   public static String text(Object cell, Product product) {
     if (cell instanceof String text) {
       return text;

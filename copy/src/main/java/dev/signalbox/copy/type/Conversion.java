@@ -18,9 +18,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Turns rows into the {@link Cells} of a table's columns, by {@link ConversionTable}. */
+/** Converts rows to values for the target's columns, using {@link ConversionTable}. */
 public final class Conversion {
-  /** A value does not fit its column. */
   public static final class UnfitValueException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
@@ -46,7 +45,7 @@ public final class Conversion {
     }
   }
 
-  /** Makes the keys of a merge match those that the table has. */
+  /** Makes a merge format its text keys like the table's existing keys. */
   public void matchKeys(
       Session session, TableName table, List<SourceColumn> sources, List<String> keys)
       throws SQLException {

@@ -25,11 +25,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Every conversion that a copy makes. A pair that is not here is rejected. The type reference is
- * generated from this table.
+ * All conversions between source and target types. Other pairs are rejected. The type reference
+ * page is generated from this table.
  */
 final class ConversionTable {
-  /** Returns a cell as {@link Cells} describes it, or throws {@link Unfit}. */
+  /** Converts a value to a type listed in {@link Cells}, or throws {@link Unfit}. */
   @FunctionalInterface
   interface Rule {
     Object apply(Value value, TargetType to);
@@ -247,7 +247,7 @@ final class ConversionTable {
     return rules;
   }
 
-  /** The cell for a value, or null for NULL. Throws {@link Unfit}. */
+  /** Converts a value for the target column, or throws {@link Unfit}. NULL becomes null. */
   static @Nullable Object convert(Value value, Origin origin, TargetType to) {
     if (value instanceof Value.Null) {
       return null;

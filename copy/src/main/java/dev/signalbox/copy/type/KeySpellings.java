@@ -29,7 +29,7 @@ final class KeySpellings {
   private final boolean old;
   private final MessageDigest digest = Hashes.sha256();
 
-  /** Sorted hashes of the table's keys. Empty if none can have the other release's spelling. */
+  /** Sorted hashes of the table's keys. Empty if no key can be in another release's format. */
   private final long[] keys;
 
   private boolean hasOwnFloats;
@@ -50,8 +50,8 @@ final class KeySpellings {
   }
 
   /**
-   * Whether keys of this type may have two spellings. Binary keys count only in a cluster with old
-   * jobs, because one value's text can be another's Base64.
+   * Whether releases 0.4 and 0.5 may format keys of this type differently. Binary keys count only
+   * in a cluster with old jobs, because one value's text can be another's Base64.
    */
   static boolean differFor(TypeId source, JobRules rules) {
     return source == TypeId.DOUBLE || (source == TypeId.BLOB && rules != JobRules.UNSET);
@@ -87,13 +87,10 @@ final class KeySpellings {
     return asRelease04 ? Double.toString(number) : Doubles.text(number);
   }
 
-  /**
-   * Returns the key in the other release's spelling if the table uses that, and otherwise
-   * unchanged.
-   */
+  /** Returns the key in another release's text format if the table uses that, else unchanged. */
   Value match(Value key) {
     if (keys.length > 0 && key instanceof Value.Real(double number)) {
-      // If the table uses only one spelling, new keys get that spelling too.
+      // If the table's keys all have one number format, new keys get that format too.
       String other = text(number, !old);
       return (!hasOwnFloats || hasOnly(other, text(number, old))) ? Value.Text.of(other) : key;
     }

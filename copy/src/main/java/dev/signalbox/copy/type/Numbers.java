@@ -19,7 +19,7 @@ final class Numbers {
       Pattern.compile("\\s*[-+]?(\\d+(\\.\\d*)?|\\.\\d+)([eE][-+]?\\d+)?\\s*");
   private static final Pattern NOT_FINITE = Pattern.compile("(?i)[-+]?inf(inity)?|nan");
 
-  /** MySQL reads the numbers from 1 to 99 as years of this century and the last. */
+  /** The start of MySQL's YEAR range. MySQL would read 1 to 99 as two-digit years. */
   private static final int YEAR_MIN = 1901;
 
   private static final int YEAR_MAX = 2155;

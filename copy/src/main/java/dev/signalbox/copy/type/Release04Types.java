@@ -20,8 +20,8 @@ public final class Release04Types {
   private Release04Types() {}
 
   /**
-   * Whether a replace in release 0.4 kept this column. The {@code declaration} is the source's type
-   * in a new table.
+   * Whether release 0.4 kept this column when replacing a table's rows. The {@code declaration} is
+   * the SQL type that the source would get in a new table.
    */
   public static boolean suits(ColumnType source, ColumnType column, String declaration) {
     TypeId from = SqlTypes.family(source.id());
@@ -57,12 +57,12 @@ public final class Release04Types {
         : now;
   }
 
-  /** The cell that release 0.4 stored, or null if the current rule applies. */
+  /** Converts a value as release 0.4 did, or returns null if the current rule applies. */
   static @Nullable Object cell(Value value, SourceKind from, TargetType to) {
     return switch (to.kind) {
       case TEXT -> Texts.limited(Value.Text.of(text(value, from)), to);
       case OTHER -> from == SourceKind.BINARY ? null : text(value, from);
-      // MySQL finds the label, whatever its case.
+      // MySQL matches ENUM labels case-insensitively.
       case ENUM -> text(value, from);
       case BINARY ->
           (value instanceof Value.Bytes(byte[] bytes) && bytes.length <= to.length) ? bytes : null;
@@ -99,7 +99,7 @@ public final class Release04Types {
     return (zoned ? INSTANT : LOCAL_TIME).matcher(spelled).matches() ? spelled : null;
   }
 
-  /** Describes what release 0.4 stored instead. */
+  /** Describes what release 0.4 stored for this column, if that differs from today. */
   static Optional<String> difference(SourceColumn source, TargetType to) {
     if (source.origin() == Origin.SESSION_TIME
         && (to.kind == TargetKind.TEXT || to.kind == TargetKind.INSTANT)) {

@@ -42,7 +42,7 @@ public final class SqlTypes {
     };
   }
 
-  /** Whether a column of this type is meant for such values, although they may not all fit. */
+  /** Whether the column's type is compatible with the source's, though not all values may fit. */
   public static boolean suits(ColumnType source, ColumnType column) {
     TypeId from = family(source.id());
     TypeId to = family(column.id());

@@ -18,7 +18,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** What a column, or a part of a nested column, can store without a change. */
+/** The type and limits of a target column, or of an element of a nested column. */
 final class TargetType {
   static final int UNLIMITED = Integer.MAX_VALUE;
   private static final Pattern DIGITS = Pattern.compile("\\((\\d{1,9})(?:, ?(-?\\d{1,4}))?\\)");
@@ -185,7 +185,10 @@ final class TargetType {
     return product == Product.SQLITE && type.id() != TypeId.VARCHAR && type.id() != TypeId.ANY;
   }
 
-  /** The kind that decides how values of this origin are stored. */
+  /**
+   * The conversion's target kind. It is ANY for a SQLite date, time, UUID or JSON value that is
+   * copied into SQLite, so that its text is preserved.
+   */
   TargetKind kindFor(Origin origin) {
     boolean spelled =
         switch (kind) {

@@ -34,7 +34,7 @@ final class Temporals {
   private static final Pattern ZERO_DATE =
       Pattern.compile("\\d{4}-(00-\\d\\d|\\d\\d-00)( \\d\\d:\\d\\d:\\d\\d(\\.\\d+)?)?");
 
-  /** The whole years that fit DuckDB's types. */
+  /** The largest whole years that DuckDB's DATE and TIMESTAMP can hold. */
   private static final int DATE_YEARS = 5_877_000;
 
   private static final int TIMESTAMP_YEARS = 290_307;
@@ -145,7 +145,7 @@ final class Temporals {
 
   private static Object inZone(LocalDateTime time, TargetType to) {
     if (!to.zone.contains("/") && to.product == Product.POSTGRES) {
-      return time; // PostgreSQL's POSIX-style zone names invert the offset's sign.
+      return time; // Leave POSIX-style zones to PostgreSQL: they invert the offset's sign.
     }
     ZoneId zone = ZoneId.of(to.zone, ZoneId.SHORT_IDS);
     int readings = zone.getRules().getValidOffsets(time).size();
@@ -220,7 +220,7 @@ final class Temporals {
               ? count + " " + UNITS.get(unit) + "s"
               : count.movePointRight(6).toBigInteger() + " microseconds");
     }
-    // DuckDB does not read ISO 8601 here.
+    // DuckDB cannot parse ISO 8601 intervals.
     return to.product == Product.DUCKDB ? words.toString() : iso;
   }
 

@@ -136,9 +136,9 @@ public final class TypeProfile {
   }
 
   /**
-   * The declaration of a new decimal column, where the values suggest a better one than its type.
-   *
-   * @param grows whether later copies add their values to it
+   * Returns a SQL type for a new decimal column, if one suits the values better than the inferred
+   * type.
+   * @param grows whether later copies add rows to the table
    */
   public Optional<String> declaration(Product product, boolean grows) {
     if (declared.id() != TypeId.DECIMAL || type().id() != TypeId.DECIMAL || !finite) {

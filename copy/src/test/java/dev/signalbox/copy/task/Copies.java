@@ -122,8 +122,8 @@ final class Copies implements AutoCloseable {
   }
 
   /**
-   * The rows, from 1, that a copy would reject in each column after the first. One copy would
-   * report only the first of them.
+   * Finds all values that a copy would reject, as 1-based row numbers by column, excluding the
+   * first column. A real copy stops at the first such value.
    */
   Map<Integer, Set<Integer>> unfitCells(String from, String query, String to, String table)
       throws Exception {

@@ -69,7 +69,7 @@ final class DatabasePair {
     source.execute(create("original", types, ""), values.toString(), create("work", types, ""));
   }
 
-  /** MariaDB sends only six digits of a FLOAT, so a copy asks for this cast. */
+  /** Builds the source query. FLOAT is cast, because MariaDB would send only six digits. */
   private String query() {
     return IntStream.range(0, types.size())
         .mapToObj(
@@ -92,7 +92,7 @@ final class DatabasePair {
     return rejected;
   }
 
-  /** How to read a column that a copy has declared. */
+  /** Finds the test case that can read a column of the declared SQL type. */
   private static TypeCase reader(String declaration, List<TypeCase> known) {
     String base =
         declaration
@@ -144,7 +144,10 @@ final class DatabasePair {
             .toArray(String[]::new));
   }
 
-  /** Each rejection must name a row, a column and a value. Returns those cells. */
+  /**
+   * Repeats the copy, nulling each rejected cell, and returns those cells. Each error must name a
+   * row, a column and a value.
+   */
   private List<int[]> copyWithoutRejectedCells(String table, Mode mode, boolean create)
       throws Exception {
     List<int[]> rejected = new ArrayList<>();

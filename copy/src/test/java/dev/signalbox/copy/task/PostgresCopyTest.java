@@ -153,7 +153,7 @@ class PostgresCopyTest extends CopyContract {
         .containsExactly("[3000000000,true]");
   }
 
-  /** The test server's version does not support negative scales. */
+  /** Builds the column directly, because the test's PostgreSQL lacks negative scales. */
   @Test
   void decimalWithANegativeScaleIsChecked() throws Exception {
     TargetColumn hundreds =

@@ -4,9 +4,7 @@ import dev.signalbox.core.budget.StateKind;
 
 /** Rules for storing secrets and variables. */
 public class AccessRules {
-  /**
-   * Whether changing the values to {@code after} exceeds a limit for the namespace of the name.
-   */
+  /** Whether {@code after} has too many secrets and variables for {@code name}'s namespace. */
   public boolean isTooMany(ValueView state, String name, SharedValues after) {
     int added = after.all().size() - state.values().all().size();
     return state.budget().exceedsCount(name, StateKind.VALUES, added, SharedValues.COUNT_MAX);

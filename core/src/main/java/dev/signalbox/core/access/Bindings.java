@@ -14,11 +14,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Adapts the tasks of a run to their namespace, when the run or a nested job begins. */
+/** Applies a namespace's variables and data sources when a run or nested job begins. */
 public final class Bindings {
   private Bindings() {}
 
-  /** Adapts the tasks from index {@code from} on. Returns the same object if none changes. */
+  /**
+   * Applies the namespace's variables and data sources to the tasks from index {@code from} on.
+   * Returns the same object if none changes.
+   */
   public static JobSpec apply(
       JobSpec job, int from, Map<String, String> params, SharedValues values, ValueRules rules) {
     if (!rules.bindsToNamespace()) {
@@ -47,7 +50,7 @@ public final class Bindings {
     return job.withTasks(tasks);
   }
 
-  /** Adapts all tasks of a new run. */
+  /** Applies the namespace's variables and data sources to all tasks of a new run. */
   public static Run apply(Run run, SharedValues values, ValueRules rules) {
     JobSpec bound = apply(run.spec(), 0, run.submission().params(), values, rules);
     return bound.equals(run.spec()) ? run : run.with(bound);

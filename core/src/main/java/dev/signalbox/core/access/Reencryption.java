@@ -4,7 +4,7 @@ import dev.signalbox.core.token.SecretSeal;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
-/** Rules for moving a secret, or its retired values, to a newer key. */
+/** Rules for re-encrypting a secret, or its former values, with a newer key. */
 public final class Reencryption {
   private Reencryption() {}
 
@@ -19,7 +19,7 @@ public final class Reencryption {
             .anyMatch(line -> SecretSeal.generation(ciphertext(line)) < generation);
   }
 
-  /** The value's text, with each encrypted part replaced. */
+  /** Returns the value's stored text, with each ciphertext re-encrypted. */
   public static String text(SharedValue value, UnaryOperator<String> reencrypt) {
     return value
         .text()
@@ -36,7 +36,7 @@ public final class Reencryption {
     return value.timeMs() + " " + text(value, part -> "g" + SecretSeal.generation(part));
   }
 
-  /** Strips the fence number and the space that start a line of {@link RetiredSecrets}. */
+  /** Strips the leading number and space from a line of {@link RetiredSecrets}. */
   private static String ciphertext(String line) {
     return line.substring(line.indexOf(' ') + 1);
   }

@@ -18,15 +18,15 @@ import java.util.stream.Collectors;
 
 /**
  * Former values of secrets that running tasks may still have. They stay in the state, encrypted, so
- * that any worker that recovers or adopts such a task can mask them.
+ * that a worker that takes over such a task can mask them in its output.
  * <p>Each secret has one {@link Kind#RETIRED_SECRET} with a line for each former value, oldest
- * first: the next unused fencing number when the value was replaced, a space, and the encrypted
- * value. Only an attempt with a lower fence can have that value.
+ * first: the next unused fencing token when the value was replaced, a space, and the encrypted
+ * value. Only an attempt with a lower fencing token can have that value.
  */
 public final class RetiredSecrets {
   /**
-   * How many former values to keep for a task. It normally has the first one replaced after its
-   * assignment. The others cover a start that is delayed past further changes.
+   * How many former values of a secret to keep per task. A task normally has the value that was
+   * current at its assignment. The others cover a start delayed past further changes.
    */
   private static final int PER_TASK_MAX = 3;
 
@@ -96,7 +96,10 @@ public final class RetiredSecrets {
     return fences;
   }
 
-  /** The fence of the attempt that started the task's process or pod, if that may be running. */
+  /**
+   * The fencing token of the attempt that started the task's process or pod, if that may still be
+   * running.
+   */
   private static OptionalLong firstFence(Task task) {
     if (task.live().isEmpty() && task.last().filter(Adoption::isHandedOver).isEmpty()) {
       return OptionalLong.empty();

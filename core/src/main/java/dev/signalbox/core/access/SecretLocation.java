@@ -7,9 +7,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Where a secret's value is in an external store: {@code STORE:PATH#FIELD}. The state has this in
- * place of an encrypted value.
- *
+ * The location of a secret in an external store: {@code STORE:PATH#FIELD}. It is stored in place of
+ * an encrypted value.
  * @param field empty for the whole value
  */
 public record SecretLocation(String store, String path, String field) {

@@ -22,7 +22,7 @@ public record SharedValue(Kind kind, String name, String text, String author, lo
     VARIABLE,
     /** Internal, and never set by a user: see {@link RetiredSecrets}. */
     RETIRED_SECRET,
-    /** The text is that of a {@link StoredSource}. */
+    /** A database connection, whose text is an encoded {@link StoredSource}. */
     DATA_SOURCE
   }
 
@@ -36,7 +36,7 @@ public record SharedValue(Kind kind, String name, String text, String author, lo
     return kind == Kind.SECRET ? SecretLocation.ofStored(text) : Optional.empty();
   }
 
-  /** The size charged to the state budget. The name counts twice, because it is also a map key. */
+  /** The size counted against the memory limit. The name counts twice: it is also a map key. */
   public long bytes() {
     return ENTRY_BYTES + HeapSize.of(List.of(name, name, text, author));
   }

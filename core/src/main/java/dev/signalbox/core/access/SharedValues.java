@@ -12,10 +12,10 @@ import org.jspecify.annotations.Nullable;
 public final class SharedValues {
   public static final SharedValues NONE = new SharedValues(new TreeMap<>(), 0);
 
-  /** The limit on all values together, except retired secrets. */
+  /** The most secrets, variables and data sources in total, excluding secrets' former values. */
   public static final int COUNT_MAX = 10_000;
 
-  /** Limits the total text, which every server holds in memory. A change copies none of it. */
+  /** Limits the total text, which every server holds in memory. Updates do not copy the text. */
   public static final long CHARS_MAX = 64L * 1024 * 1024;
 
   /** The values, keyed by kind and name, as in {@code SECRET team-a/db-password}. */
@@ -36,7 +36,6 @@ public final class SharedValues {
     return Optional.ofNullable(all.get(key(kind, name)));
   }
 
-  /** The value of a variable. */
   public Optional<String> variable(String fullName) {
     return get(Kind.VARIABLE, fullName).map(SharedValue::text);
   }
@@ -67,7 +66,7 @@ public final class SharedValues {
     return value == null || value.kind() == Kind.RETIRED_SECRET ? 0 : value.text().length();
   }
 
-  /** Whether the values exceed the cluster's limits. Retired secrets do not count. */
+  /** Whether the values exceed the cluster's limits. Former values of secrets do not count. */
   public boolean tooMany() {
     return all.size() - all(Kind.RETIRED_SECRET).size() > COUNT_MAX || chars > CHARS_MAX;
   }

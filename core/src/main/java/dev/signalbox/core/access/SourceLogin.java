@@ -14,11 +14,11 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * How a task connects to its data source. The state supplies what the namespace stores. A server
- * then resolves it, by adding its configuration and decrypting.
+ * How a task connects to its data source. It is built from the namespace's stored data source. A
+ * server then resolves it, by applying its own configuration and decrypting secrets.
  * @param url may be a name or encrypted until resolved; empty if the task has no data source
  * @param password the name of its secret until resolved
- * @param policyEntries the namespace's policy must allow one of them
+ * @param policyEntries names or URL schemes, one of which the namespace's policy must allow
  * @param problem why the task cannot connect, with an error code; empty if it can
  * @param options further settings of the SQL process
  */
@@ -29,7 +29,7 @@ public record SourceLogin(
     List<String> policyEntries,
     String problem,
     Map<String, String> options) {
-  /** The option that lets the SQL process store rows by columns. */
+  /** The option that lets the SQL process write results in a columnar format. */
   public static final String COLUMN_BATCHES = "SIGNALBOX_SQL_COLUMN_BATCHES";
 
   public static final SourceLogin NONE = new SourceLogin("", "", "", List.of(), "");
@@ -44,7 +44,7 @@ public record SourceLogin(
     this(url, user, password, policyEntries, problem, Map.of());
   }
 
-  /** Looks up a name or URL, whose variables have been replaced. */
+  /** Returns the login for a data source name or URL. Variables must already be substituted. */
   public static SourceLogin of(String given, String namespace, SharedValues values) {
     if (given.isEmpty()) {
       return NONE;
@@ -77,7 +77,7 @@ public record SourceLogin(
     return EarlyVariables.areIn(given) ? NONE : of(given, namespace, values);
   }
 
-  /** Like {@link #expected}, but for the target of a copy. */
+  /** Like {@link #expected}, but for the database that the task copies rows into. */
   public static SourceLogin expectedTarget(TaskSpec task, JobSpec job, SharedValues values) {
     return expected(Datasource.replace(task, Datasource.target(task)), job, values);
   }

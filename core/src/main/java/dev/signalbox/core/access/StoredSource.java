@@ -14,7 +14,7 @@ import java.util.Optional;
  * a team could point an allowed name at any URL
  */
 public record StoredSource(String url, String user, String passwordSecret, boolean byClusterAdmin) {
-  /** Never finds a data source of another namespace, whatever the name is. */
+  /** Finds a data source in the namespace. Qualified names cannot reach another namespace. */
   public static Optional<StoredSource> find(SharedValues values, String namespace, String name) {
     return Bounds.isName(name)
         ? values
@@ -28,14 +28,14 @@ public record StoredSource(String url, String user, String passwordSecret, boole
     return new StoredSource(lines[0], lines[1], lines[2], Boolean.parseBoolean(lines[3]));
   }
 
-  /** The URL of a task's data source if its namespace stores it, or else what the task names. */
+  /** The URL of a task's stored data source, or else the name or URL that the task gives. */
   public static String target(Run run, int task, SharedValues values) {
     return SourceLogin.of(
             Datasource.of(run.taskSpec(task)), TaskSecrets.namespaceOf(run, task), values)
         .url();
   }
 
-  /** The stored form. */
+  /** Encodes the fields for storage, one per line. */
   public String text() {
     return String.join("\n", url, user, passwordSecret, Boolean.toString(byClusterAdmin));
   }

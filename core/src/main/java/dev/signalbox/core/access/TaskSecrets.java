@@ -84,8 +84,8 @@ public record TaskSecrets(
   }
 
   /**
-   * Finds the SQL task that a TO RUN container belongs to. Any task can claim to be such a
-   * container, so both must be in the same job.
+   * Finds the SQL task whose TO RUN statement this container task executes. Any task can set the
+   * variable that names that SQL task, so both must be in the same job.
    */
   public static Optional<TaskSpec> programOf(Run run, int index) {
     TaskSpec task = run.taskSpec(index);
@@ -113,7 +113,6 @@ public record TaskSecrets(
     return names;
   }
 
-  /** The message for a secret that does not exist. */
   public static String missing(String namespace, String name) {
     String fullName = FullName.in(namespace, name);
     return ErrorCode.SECRET_NOT_FOUND.message(
@@ -130,7 +129,6 @@ public record TaskSecrets(
     return all;
   }
 
-  /** Returns a copy with additional values. */
   public TaskSecrets with(Map<String, String> more) {
     Map<String, String> all = new TreeMap<>(values);
     all.putAll(more);

@@ -30,9 +30,7 @@ public final class TaskVariables {
 
   private TaskVariables() {}
 
-  /**
-   * The environment variables for the task's {@code reads-vars}, without those that are not set.
-   */
+  /** The namespace variables in the task's {@code reads-vars}, as environment variables. */
   public static Map<String, String> current(Run run, int task, SharedValues values) {
     List<String> names = run.taskSpec(task).get(TaskOption.READS_VARS);
     if (names.isEmpty()) {
@@ -50,8 +48,8 @@ public final class TaskVariables {
   }
 
   /**
-   * Stores all or none of the variables in the outputs of an attempt, whether or not it has
-   * succeeded. Returns the outcome to record.
+   * Atomically stores the namespace variables that an attempt's outputs set, even if it failed.
+   * Returns the outcome to record, which is a failure if they are invalid.
    */
   public static Outcome set(Step<? extends ValueView> step, Run run, int task, Outcome outcome) {
     List<String> allowed = run.taskSpec(task).get(TaskOption.SETS_VARS);

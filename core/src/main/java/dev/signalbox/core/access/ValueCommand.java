@@ -41,8 +41,7 @@ public sealed interface ValueCommand extends Command {
   }
 
   /**
-   * Replaces the ciphertext of a secret, or of its retired values, after a key rotation.
-   *
+   * Replaces the ciphertext of a secret, or of its former values, after a key rotation.
    * @param version the version that was read; if the value has changed since, nothing happens
    */
   record ReencryptValue(SharedValue.Kind kind, String name, String version, String text)
@@ -55,7 +54,7 @@ public sealed interface ValueCommand extends Command {
     }
   }
 
-  /** Null if the tag belongs to another command. */
+  /** Decodes the command with this type tag, or returns null if it is not a ValueCommand. */
   static @Nullable Command read(int tag, ByteReader in) {
     return switch (tag) {
       case ShareValue.TAG, ShareValue.DELETE -> readValue(in, tag == ShareValue.DELETE);

@@ -16,7 +16,6 @@ import java.util.List;
  */
 public record AlertChannel(
     String name, List<AlertEvent> on, List<String> namespaces, boolean everyRun, long everyMs) {
-  /** The wildcard for all namespaces. */
   public static final String ALL = "all";
 
   public AlertChannel {
@@ -25,7 +24,7 @@ public record AlertChannel(
     namespaces = List.copyOf(namespaces);
   }
 
-  /** The channel without the events that a feature level cannot store. */
+  /** Returns a copy without the event kinds that the cluster's feature level does not support. */
   public AlertChannel at(FeatureLevel level) {
     return new AlertChannel(
         name,
@@ -35,7 +34,7 @@ public record AlertChannel(
         everyMs);
   }
 
-  /** Servers belong to no namespace, so only a channel for all namespaces reports them. */
+  /** Whether the channel reports this server event. Only channels for all namespaces do. */
   boolean wantsOfServers(AlertEvent event) {
     return on.contains(event) && namespaces.contains(ALL);
   }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Commands that configure alert channels and record deliveries and server outages. */
 public sealed interface AlertCommand extends Command {
-  /** Sets the channels of the configuration file. */
+  /** Replaces the alert channels with those from the server's configuration file. */
   record ConfigureAlerts(List<AlertChannel> channels) implements AlertCommand {
     private static final int TAG = 23;
 
@@ -52,7 +52,7 @@ public sealed interface AlertCommand extends Command {
     }
   }
 
-  /** Null if the tag belongs to another command. */
+  /** Decodes the command with this type tag, or returns null if it is not an AlertCommand. */
   static @Nullable Command read(int tag, ByteReader in) {
     return switch (tag) {
       case ConfigureAlerts.TAG -> new ConfigureAlerts(AlertCodec.readChannels(in));

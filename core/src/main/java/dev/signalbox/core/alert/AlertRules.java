@@ -3,9 +3,9 @@ package dev.signalbox.core.alert;
 import dev.signalbox.core.error.FrozenText;
 import dev.signalbox.core.run.Run;
 
-/** How failures are grouped, and when a delivery is given up. */
+/** Rules for grouping a job's failures, and for abandoning an alert's delivery. */
 public class AlertRules {
-  /** The failure record of this run alone. */
+  /** Creates a failure streak that contains only this run. */
   public Failing failureOf(Run run) {
     String tick = run.submission().params().getOrDefault("tick", "");
     return new Failing(run.spec().name(), Alerts.group(run), run.endedMs(), 1, run.endedMs(), tick);

@@ -44,8 +44,8 @@ public final class Alerts {
   private static final int APPROVAL_CHARS_MAX = 2_000;
 
   /**
-   * The most failure groups tracked per job. Beyond it the oldest is dropped, so its next failure
-   * alerts again.
+   * The most failure streaks tracked per job, one for each backfill or concurrency key. Beyond it
+   * the oldest is dropped, so its next failure alerts again.
    */
   private static final int GROUPS_MAX = 1_000;
 
@@ -61,7 +61,7 @@ public final class Alerts {
     this.serversDown = List.copyOf(serversDown);
   }
 
-  /** The outboxes, sorted by channel name. */
+  /** Each channel's pending alerts, sorted by channel name. */
   public List<Outbox> outboxes() {
     return outboxes;
   }
@@ -79,7 +79,7 @@ public final class Alerts {
     return failing.after("");
   }
 
-  /** When the next message is due, in log entry time; {@code Long.MAX_VALUE} if there is none. */
+  /** When the next message is due, by the Raft log's clock; {@code Long.MAX_VALUE} if none is. */
   public long nextDueMs() {
     long first = Long.MAX_VALUE;
     for (Outbox box : outboxes) {
@@ -151,8 +151,8 @@ public final class Alerts {
   }
 
   /**
-   * The run's failure group: its backfill or its concurrency key. The key is hashed, because it can
-   * be as long as a parameter.
+   * The key by which a job's failures are grouped: the run's backfill or concurrency key. The
+   * latter is hashed, because it can be as long as a parameter.
    */
   static String group(Run run) {
     long backfill = run.submission().origin().backfill();
@@ -179,8 +179,7 @@ public final class Alerts {
   }
 
   /**
-   * An approval has opened, which requires {@link Feature#APPROVALS}.
-   *
+   * Records that a task is waiting for approval. Requires {@link Feature#APPROVALS}.
    * @param detail the question, and the command that answers it
    */
   public Alerts approval(Run run, String detail, JobRegistry jobs, long nowMs, long clockMs) {
@@ -269,9 +268,9 @@ public final class Alerts {
   }
 
   /**
-   * Whether a successful run ends the failures in {@code before}. It must be in the same group. A
-   * backfill run counts only if it repairs the scheduled time that failed last. A backfill with
-   * several failures never recovers.
+   * Whether a successful run ends the failure streak {@code before}. Ordinary runs must have the
+   * same concurrency key. If either side is a backfill, the run must be for the scheduled time that
+   * failed last. A backfill with several failures never recovers.
    */
   private static boolean recovers(Run run, Failing alone, Failing before) {
     if (!run.submission().origin().countsForJob() || run.createdMs() < before.sinceMs()) {
@@ -325,7 +324,7 @@ public final class Alerts {
     return changed ? new Alerts(boxes, failing, serversDown) : this;
   }
 
-  /** Finalizes the messages that are due at this log entry time, making them ready to send. */
+  /** Finalizes the messages that are due at {@code nowMs}, making them ready to send. */
   public Alerts closed(long nowMs) {
     return changed(box -> box.dueMs() <= nowMs ? box.closed(nowMs) : box);
   }

@@ -18,8 +18,8 @@ public record Digest(long number, long sinceMs, List<Integer> counts, List<Incid
   public static final int OF_A_KIND_MAX = 5;
 
   /**
-   * Counts for newer event kinds are appended on first use, so the encoding at older feature levels
-   * is unchanged.
+   * The original number of event kinds. Counts for newer kinds are appended on first use, so the
+   * encoding at older feature levels is unchanged.
    */
   static final int COUNTS_MIN = 4;
 

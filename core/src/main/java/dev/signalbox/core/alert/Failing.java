@@ -15,7 +15,7 @@ public record Failing(String job, String group, long sinceMs, int runs, long tol
    */
   private static final long REMINDER_INTERVAL_MS = 12 * 3_600_000;
 
-  /** Builds a map key by which a job's groups sort next to each other. */
+  /** Builds a map key under which all failure streaks of a job sort together. */
   static String name(String job, String group) {
     return group.isEmpty() ? job : job + "\n" + group;
   }

@@ -35,9 +35,7 @@ public record Outbox(
     return new Outbox(channel, gathering.with(incident, nowMs), owed, closedMs, deliveredMs, error);
   }
 
-  /**
-   * When the next message can be closed, in log entry time. Never while another awaits delivery.
-   */
+  /** When to finalize the next message, by the Raft log's clock. Never while one is undelivered. */
   long dueMs() {
     return gathering.isEmpty() || !owed.isEmpty()
         ? Long.MAX_VALUE

@@ -27,7 +27,7 @@ public record AnswerApproval(
     out.bool(approved).map(inputs).string(by).string(reason);
   }
 
-  /** Null if the tag belongs to another command. */
+  /** Decodes this command, or returns null if the type tag is another command's. */
   public static @Nullable Command read(int tag, ByteReader in) {
     return tag == TAG
         ? new AnswerApproval(

@@ -15,13 +15,13 @@ import java.util.BitSet;
 import java.util.Optional;
 
 /**
- * The rules of approvals. An open approval is a live wait-for attempt, which an answer ends, so
- * timeouts, cancellation and lost workers need no rules of their own.
+ * Rules for tasks that wait for a user's approval. A pending approval is an ordinary waiting
+ * attempt that the answer ends, so timeouts, cancellation and lost workers need no extra rules.
  */
 public final class Approvals {
   private Approvals() {}
 
-  /** Whether the task can be answered now. */
+  /** Whether the task is an approval that is waiting for a user's answer. */
   public static boolean isOpen(Run run, int task) {
     return run.taskSpec(task).isApproval()
         && run.task(task).live().filter(attempt -> !attempt.stop().requested()).isPresent();
@@ -36,7 +36,10 @@ public final class Approvals {
     }
   }
 
-  /** The missing approval that marking the task would skip, or let downstream tasks bypass. */
+  /**
+   * Finds an approval not yet granted that would be bypassed if a user set this task's outcome to
+   * {@code mark}.
+   */
   public static Optional<String> bypassedByMark(Run run, int task, TaskState mark, JobLookup jobs) {
     BitSet affected = run.spec().tasks().upstream(task);
     affected.set(task);

@@ -50,8 +50,8 @@ final class Assignments {
   private static Decision fill(
       Step<? extends AttemptView> step, Supplier<Optional<Placement.Choice>> placement) {
     if (step.state().rules().limits().chargesRequestIds()) {
-      // Expire request ids here, because this command ends every log entry. They would otherwise
-      // fill the state budget.
+      // Expire old idempotency keys here, because this command ends every Raft log entry. They
+      // would otherwise use up the state's memory limit.
       Requests.expire(step);
     }
     Optional<Placement.Choice> next = placement.get();

@@ -22,8 +22,8 @@ final class AttemptBudget {
   private AttemptBudget() {}
 
   /**
-   * Returns the error if the budget has no room to start the task. Cleanup tasks and tasks that
-   * adopt a running pod are exempt.
+   * Returns an error if the state's memory limit leaves no room to start the task. Cleanup tasks
+   * and tasks that take over a running pod are exempt.
    */
   static Optional<String> beforeStart(AttemptView state, Run run, int task) {
     String job = run.spec().name();
@@ -42,7 +42,7 @@ final class AttemptBudget {
     return stores.or(() -> state.budget().rejection(job, RunSize.ATTEMPT_BYTES, Purpose.PROGRESS));
   }
 
-  /** The job or dataset for which the task's success would store something new. */
+  /** The job or dataset that the task's success would add a stored entry for, if any. */
   private static Optional<String> ownerOfNewState(AttemptView state, Run run, int task) {
     if (!run.taskSpec(task).get(TaskOption.STATE).isEmpty()
         && state.taskStates().find(run, task).isEmpty()) {
@@ -54,8 +54,8 @@ final class AttemptBudget {
   }
 
   /**
-   * The outcome, or a failure if there is no room for its results. Outputs count twice, because
-   * task state and variables are copies of them.
+   * Returns the attempt's outcome, or a failure if its results exceed the state's memory limit.
+   * Outputs count twice, because they may be copied to variables or kept for the next run.
    */
   static Outcome afterEnd(AttemptView state, Run run, AttemptCommand.ReportEnded end) {
     Outcome outcome = end.outcome();

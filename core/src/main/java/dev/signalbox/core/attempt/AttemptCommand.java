@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Assignments by the leader, and reports of workers. */
+/** Commands by which the leader assigns attempts, and workers report on them. */
 public sealed interface AttemptCommand extends Command {
   /** Assigns one task. The command includes the attempt number, so a duplicate changes nothing. */
   record AssignAttempt(RunId run, int task, int attempt, WorkerId worker)
@@ -77,7 +77,7 @@ public sealed interface AttemptCommand extends Command {
     }
   }
 
-  /** Reports the changed child tasks of a live attempt. */
+  /** Reports changes to the steps that run inside a live attempt, such as dbt models. */
   record ReportChildren(AttemptKey key, List<ChildTask> children) implements AttemptCommand {
     private static final int TAG = 44;
 
@@ -187,7 +187,7 @@ public sealed interface AttemptCommand extends Command {
     }
   }
 
-  /** Null if the tag belongs to another command. */
+  /** Decodes the command with this type tag, or returns null if it is not an AttemptCommand. */
   static @Nullable Command read(int tag, ByteReader in) {
     return switch (tag) {
       case AssignAttempt.TAG ->

@@ -21,7 +21,7 @@ import dev.signalbox.core.validation.Engines;
 import java.util.List;
 import java.util.Optional;
 
-/** Applies the reports of workers. A report with a stale fence changes nothing. */
+/** Applies workers' reports on attempts. A report with a stale fencing token is ignored. */
 public final class AttemptReports {
   private AttemptReports() {}
 
@@ -111,7 +111,7 @@ public final class AttemptReports {
     checked = TaskStateDecisions.checked(step.state(), run, task, checked);
     checked = TaskVariables.set(step, run, task, checked);
     checked = TaskEvents.send(step, run, task, report.events(), checked);
-    // Look the run up again: runs that its events triggered may have changed or replaced it.
+    // Look the run up again: runs triggered by the task's events may have changed or replaced it.
     step.rulesOf(key.run())
         .attemptEnded(
             task,

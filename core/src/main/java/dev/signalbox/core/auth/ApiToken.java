@@ -27,7 +27,7 @@ public record ApiToken(
   /** How long an expired or revoked token is kept, so that a rejection can name the cause. */
   private static final long REMEMBERED_MS = 7L * 24 * 3_600 * 1_000;
 
-  /** What a token is for. Ordinals are stored. */
+  /** What a token is for. Ordinals are persisted, so do not reorder. */
   public enum Use {
     API,
     JOIN_SERVER,
@@ -51,8 +51,8 @@ public record ApiToken(
   }
 
   /**
-   * Charges an API token to its namespace's state budget, because namespace admins can create
-   * tokens. Sessions are charged to the cluster, so that they are never rejected.
+   * The namespace whose memory quota an API token counts against, because namespace admins can
+   * create tokens. Sessions count against the cluster, so that they are never rejected.
    */
   @Override
   public String owner() {
@@ -68,14 +68,14 @@ public record ApiToken(
     return new ApiToken(id, hash, holder, createdBy, createdMs, expiresMs, nowMs);
   }
 
-  /** The roles that the token has in this state. */
+  /** The token's current roles. A single sign-on session gets them from its groups. */
   public Grants grants(AuthState state) {
     return holder.use() == Use.SESSION && !lostProvider(state)
         ? GroupBinding.grantsOf(holder.groups(), state)
         : holder.grants();
   }
 
-  /** Whether it is a session whose identity provider has been removed or replaced. */
+  /** Whether this token is an SSO session whose identity provider was removed or replaced. */
   public boolean lostProvider(AuthState state) {
     return holder.use() == Use.SESSION
         && state.get(SsoProvider.KIND, "").filter(now -> now.id().equals(createdBy)).isEmpty();

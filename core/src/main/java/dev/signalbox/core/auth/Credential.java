@@ -52,7 +52,7 @@ public record Credential(String cluster, String id, String secret) {
     return HexFormat.of().formatHex(Hashes.sha256().digest(publicKey), 0, CLUSTER_BYTES);
   }
 
-  /** The secret is random and long, so a fast hash is enough. */
+  /** Hashes the secret for storage. It is random and long, so a fast hash is enough. */
   public String hash() {
     return HexFormat.of()
         .formatHex(Hashes.sha256().digest(secret.getBytes(StandardCharsets.US_ASCII)));

@@ -95,7 +95,7 @@ public record Grants(SortedMap<String, Role> roles, SortedSet<NarrowRole> narrow
     return role != null && role.includes(needed);
   }
 
-  /** For messages, as in "runner in etl, viewer in all namespaces". */
+  /** Formats the roles for messages, as in "runner in etl, viewer in all namespaces". */
   public String text() {
     return isEmpty()
         ? "no role"

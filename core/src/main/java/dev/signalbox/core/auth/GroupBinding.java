@@ -16,7 +16,7 @@ public record GroupBinding(String group, Grants grants) implements AuthRecord {
         && text.chars().noneMatch(Character::isISOControl);
   }
 
-  /** The roles of a member of these groups. Runs on every call of a session. */
+  /** The roles of a member of these groups. Runs on every API call of an SSO session. */
   public static Grants grantsOf(List<String> groups, AuthState state) {
     Grants all = Grants.NONE;
     for (String group : groups) {

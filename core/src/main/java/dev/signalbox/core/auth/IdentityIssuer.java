@@ -39,10 +39,9 @@ public record IdentityIssuer(String url, long lifetimeMs, long rotateEveryMs, Ke
   }
 
   /**
-   * The next key is published a whole rotation before it signs, so that verifiers with a cached or
-   * exported key set already know it.
-   *
-   * @param rotatedMs since when the current key signs
+   * The issuer's signing keys. The next key is published a whole rotation before it signs, so that
+   * verifiers with a cached or exported key set already know it.
+   * @param rotatedMs when the current key started to sign
    */
   public record Keys(Key current, Key next, List<Key> retired, long rotatedMs) {
     public Keys {

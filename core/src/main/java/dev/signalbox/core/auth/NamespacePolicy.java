@@ -49,7 +49,7 @@ public record NamespacePolicy(
 
   public static final String ANY = "*";
 
-  /** Applies in a cluster that is not secured, to namespaces without a policy. */
+  /** The policy of a namespace that has none, while the cluster is not secured. */
   public static final NamespacePolicy OPEN = unrestricted("");
 
   public NamespacePolicy {

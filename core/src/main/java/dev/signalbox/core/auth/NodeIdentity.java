@@ -3,8 +3,7 @@ package dev.signalbox.core.auth;
 import dev.signalbox.core.codec.ByteWriter;
 
 /**
- * A server or worker that has been admitted. Its certificates are valid only with this key.
- *
+ * A server or worker that has joined. Its certificates are valid only with {@code publicKey}.
  * @param publicKey in Base64
  * @param expiresMs when a worker's latest certificate expires; 0 for a server
  */

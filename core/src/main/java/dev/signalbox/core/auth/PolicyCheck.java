@@ -133,7 +133,7 @@ public final class PolicyCheck {
     return problem(policy, task, entries(Datasource.of(task)), entries(Datasource.target(task)));
   }
 
-  /** Checks a task, given the policy entries that match its data source and its copy target. */
+  /** Checks a task, given the names or URL schemes of the data sources it reads and copies into. */
   public static Optional<String> problem(
       NamespacePolicy policy, TaskSpec task, List<String> source, List<String> target) {
     // Skip the source check for a task that loads a file, because it runs none of the user's SQL.
@@ -144,9 +144,7 @@ public final class PolicyCheck {
         .or(() -> problem(policy, task, target));
   }
 
-  /**
-   * Checks a task, given the policy entries that match one data source. See {@link #allowsSource}.
-   */
+  /** Checks a task, given one data source's names or URL schemes. See {@link #allowsSource}. */
   public static Optional<String> problem(
       NamespacePolicy policy, TaskSpec task, List<String> source) {
 
@@ -206,9 +204,7 @@ public final class PolicyCheck {
         .map(mount -> "the mount " + Quoting.quote(mount));
   }
 
-  /**
-   * Whether the policy allows one of the entries that stand for a data source, if there are any.
-   */
+  /** Whether the policy allows any of a data source's names or URL schemes; true if it has none. */
   public static boolean allowsSource(NamespacePolicy policy, List<String> entries) {
     return entries.isEmpty()
         || entries.stream().anyMatch(each -> allows(policy.dataSources(), each));
@@ -218,7 +214,7 @@ public final class PolicyCheck {
     return list.contains(NamespacePolicy.ANY) || list.contains(value);
   }
 
-  /** The name that a policy has for the task's engine. */
+  /** The policy's name for how the task runs, such as "process", "sql" or "docker". */
   public static String engine(TaskSpec task) {
     if (Engines.isInPod(task)) {
       return Engines.isInWorkflow(task) ? Engines.ARGO : Engines.KUBERNETES;

@@ -6,8 +6,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A number of calls per period. All of them may come at once.
- *
+ * A rate limit in calls per period, all of which may come in one burst.
  * @param count 0 for no limit
  */
 public record Rate(int count, Period period) {
@@ -46,7 +45,7 @@ public record Rate(int count, Period period) {
     return count == 0;
   }
 
-  /** The time in which a bucket gains one token. */
+  /** The time in which the rate limiter's token bucket gains one token. */
   long intervalNs() {
     return period.seconds * 1_000_000_000 / count;
   }

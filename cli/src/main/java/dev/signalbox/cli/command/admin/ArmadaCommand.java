@@ -36,7 +36,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code signalbox armada}: shows the Armada jobs that a server tracks. */
 @Command(
     name = "armada",
     customSynopsis = {
@@ -98,7 +97,7 @@ public final class ArmadaCommand extends ClientCommand {
   @Option(names = "--follow", description = "Show each change until all jobs have finished.")
   private boolean follow;
 
-  /** The problem that was reported last. */
+  /** The last warning printed, kept to avoid repeating it. */
   private String problem = "";
 
   public ArmadaCommand(ProcessContext context) {

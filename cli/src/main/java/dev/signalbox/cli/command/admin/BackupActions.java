@@ -52,7 +52,7 @@ abstract class BackupActions extends ClientCommand {
     super(context);
   }
 
-  /** The options that a download and the configured backup share. */
+  /** Options for a backup's content, shared by one-off downloads and scheduled backups. */
   static final class Content {
     @Option(
         names = "--outputs",
@@ -68,7 +68,7 @@ abstract class BackupActions extends ClientCommand {
         description = "Encrypt to an age public key (age1...). Repeatable.")
     List<String> keys = new ArrayList<>();
 
-    /** Checked here too, so that a private key never reaches the server's audit log. */
+    /** Validates the keys locally, so that a private key never reaches the server's audit log. */
     List<String> recipients() {
       if (!keys.stream().allMatch(each -> each.matches("age1[a-z0-9]{58}"))) {
         throw CliException.usage(

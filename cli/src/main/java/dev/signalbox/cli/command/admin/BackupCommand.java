@@ -111,7 +111,7 @@ public final class BackupCommand extends BackupActions {
     }
   }
 
-  /** Earlier releases print bytes as a number, where protobuf's JSON has a string. */
+  /** Prints the "bytes" field as a number, like earlier releases. Protobuf's JSON quotes it. */
   private static String json(BackupSummary summary) {
     return ProtoJson.line(summary).replaceFirst("\"bytes\": ?\"(\\d+)\"", "\"bytes\": $1") + "\n";
   }
@@ -148,7 +148,7 @@ public final class BackupCommand extends BackupActions {
         // Follows a symbolic link instead of replacing it.
         to = to.toRealPath();
       }
-      // Readable by its owner only.
+      // createTempFile makes the file readable by its owner only.
       Path partial = Files.createTempFile(to.resolveSibling("."), to.getFileName() + ".", ".part");
       partial.toFile().deleteOnExit();
       BackupSummary summary =
@@ -191,8 +191,8 @@ public final class BackupCommand extends BackupActions {
   }
 
   /**
-   * Streams the backup to {@code out}. An older server ignores newer options. That is detected from
-   * the response, which also works behind a load balancer.
+   * Streams the backup to {@code out}, and fails if an older server has ignored an option. That is
+   * detected from the response, so it also works behind a load balancer.
    */
   private BackupSummary receive(Link link, Channel channel, BackupRequest request, OutputStream out)
       throws IOException {

@@ -23,7 +23,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code signalbox cluster status}: the servers of a cluster. */
 @Command(
     name = "cluster",
     customSynopsis = {
@@ -46,7 +45,7 @@ import picocli.CommandLine.Parameters;
       "  signalbox cluster upgrade finalize                       after a rolling upgrade"
     })
 public final class ClusterCommand extends ClientCommand {
-  /** A more recent contact is shown as "now". Members are contacted many times a second. */
+  /** A server contacted within this time shows "now". Contacts occur many times a second. */
   private static final Duration LATELY = Duration.ofSeconds(1);
 
   /** Shell completion candidates. */
@@ -183,7 +182,6 @@ public final class ClusterCommand extends ClientCommand {
         + (info.getUpgrade().isEmpty() ? "" : info.getUpgrade() + "\n");
   }
 
-  /** Formats the time since the last contact. */
   static String formatLastContact(com.google.protobuf.Duration since) {
     Duration silent = Times.duration(since);
     return silent.compareTo(LATELY) < 0 ? "now" : Durations.show(silent) + " ago";

@@ -19,7 +19,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code signalbox datasource}: the databases of a namespace. */
 @Command(
     name = "datasource",
     customSynopsis = {

@@ -42,14 +42,13 @@ import picocli.CommandLine.Parameters;
       "  signalbox driver add trino"
     })
 public final class DriverCommand extends CommandGroup {
-  /** A marker file. The SQL process loads a driver directory that has it without any other jars. */
+  /** A marker file that makes the SQL process load the directory's jars without any others. */
   private static final String ISOLATED = "isolated";
 
   public DriverCommand(ProcessContext context) {
     super(context);
   }
 
-  /** Where the drivers are. */
   static final class Location extends HelpOption {
     @Option(
         names = "--data-dir",
@@ -65,7 +64,6 @@ public final class DriverCommand extends CommandGroup {
     }
   }
 
-  /** What to download. */
   static final class Download {
     @Option(
         names = "--repository",
@@ -136,7 +134,7 @@ public final class DriverCommand extends CommandGroup {
     Files.createDirectories(
         Objects.requireNonNull(drivers.getParent()),
         PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-    // Unverified jars are two levels deep, where no SQL process looks.
+    // Stage unverified jars two levels deep, where SQL processes do not look for drivers.
     Path staging = Files.createTempDirectory(Files.createDirectories(drivers), ".download");
     try {
       Path fresh = Files.createDirectory(staging.resolve("new"));

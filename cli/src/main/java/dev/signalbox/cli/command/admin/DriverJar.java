@@ -57,7 +57,7 @@ record DriverJar(String artifact, String sha256) {
     return artifact.substring(artifact.indexOf(':') + 1).replace(':', '-') + ".jar";
   }
 
-  /** Writes the jar into a directory, and fails unless it has the checksum. */
+  /** Downloads the jar into the directory, and fails if its SHA-256 does not match. */
   void download(String repository, Path directory) {
     String[] parts = artifact.split(":", -1);
     String url =

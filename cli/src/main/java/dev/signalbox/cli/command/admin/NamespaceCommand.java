@@ -22,7 +22,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code signalbox namespace}: manages each namespace's fair share and policy. */
 @Command(
     name = "namespace",
     customSynopsis = {"Usage: signalbox namespace set|list|usage|policy [NAME] [OPTIONS]", ""},

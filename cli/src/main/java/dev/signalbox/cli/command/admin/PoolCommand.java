@@ -18,7 +18,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code signalbox pool}: limits on tasks across runs. */
 @Command(
     name = "pool",
     customSynopsis = {"Usage: signalbox pool set|list|delete [NAME] [OPTIONS]", ""},

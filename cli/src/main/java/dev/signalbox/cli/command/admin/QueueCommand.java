@@ -18,7 +18,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code signalbox queue}: manages queues, which limit concurrent runs. */
 @Command(
     name = "queue",
     customSynopsis = {"Usage: signalbox queue set|list|delete [NAME] [OPTIONS]", ""},

@@ -37,7 +37,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code signalbox secret}: manages the secrets that tasks receive. */
 @Command(
     name = "secret",
     customSynopsis = {
@@ -245,7 +244,7 @@ public final class SecretCommand extends CommandGroup {
    * lines, such as a key file, are returned unchanged.
    */
   private static String text(InputStream in) throws IOException {
-    // UTF-16 takes twice the space. The server checks the length of the text.
+    // Read twice the limit, because the input may be UTF-16. The server checks the length.
     byte[] bytes = in.readNBytes(2 * Bounds.VALUE_BYTES_MAX + 4);
     String text =
         TextEncoding.decode(TextEncoding.toUtf8(bytes), StandardCharsets.UTF_8)

@@ -14,7 +14,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code signalbox variable}: manages the variables that a namespace's jobs share. */
 @Command(
     name = "variable",
     customSynopsis = {

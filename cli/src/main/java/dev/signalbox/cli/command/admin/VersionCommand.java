@@ -11,7 +11,6 @@ import dev.signalbox.core.level.BuildVersion;
 import dev.signalbox.jobfile.yaml.JsonWriter;
 import picocli.CommandLine.Command;
 
-/** {@code signalbox version}. */
 @Command(
     name = "version",
     customSynopsis = "signalbox version [OPTIONS]",

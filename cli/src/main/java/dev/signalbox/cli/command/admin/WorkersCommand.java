@@ -12,7 +12,6 @@ import dev.signalbox.cli.text.Table.Cell;
 import dev.signalbox.wire.ResourceMessages;
 import picocli.CommandLine.Command;
 
-/** {@code signalbox workers}: lists the servers and workers that run tasks. */
 @Command(
     name = "workers",
     customSynopsis = "signalbox workers [OPTIONS]",

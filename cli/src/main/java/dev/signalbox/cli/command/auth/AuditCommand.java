@@ -32,7 +32,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code signalbox audit}. */
 @Command(
     name = "audit",
     customSynopsis = {"Usage: signalbox audit list|export|retention|reads [OPTIONS]", ""},

@@ -18,7 +18,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code signalbox auth}: secures a cluster. */
 @Command(
     name = "auth",
     customSynopsis = {"Usage: signalbox auth ACTION [OPTIONS]", ""},

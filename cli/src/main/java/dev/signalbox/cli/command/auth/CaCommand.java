@@ -26,7 +26,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code signalbox auth ca}: prints, renews and replaces the cluster's CA. */
 @Command(
     name = "ca",
     synopsisHeading = "",
@@ -128,7 +127,7 @@ final class CaCommand extends ClientCommand {
       if (status.getId().equals(before)) {
         Session.say(context, "the cluster had this key already, so the key has not changed");
       }
-      // Wait for the switch, because a new token can verify only servers that use the new CA.
+      // Wait until all nodes use the new CA, because a new token can verify only those servers.
       for (int poll = 0; poll < POLLS_MAX && status.getPendingNodesCount() > 0; poll++) {
         Pause.millis(POLL_MS);
         status = fetch(session);

@@ -10,7 +10,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code signalbox context}: the saved logins. */
 @Command(
     name = "context",
     customSynopsis = {"Usage: signalbox context list|use|delete [NAME]", ""},

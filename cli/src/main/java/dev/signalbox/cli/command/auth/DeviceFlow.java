@@ -43,7 +43,7 @@ record DeviceFlow(
         }
         intervalMs += response.getSlowDown() ? SLOW_DOWN_MS : 0;
       } catch (CliException e) {
-        // The code stays valid while a server restarts, or the provider is briefly down.
+        // Keep polling: the login code stays valid while the server or provider is briefly down.
         if (e.exitCode() != ExitCode.UNREACHABLE || leftMs <= 0) {
           throw e;
         }

@@ -19,7 +19,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code signalbox auth group}. */
 @Command(
     name = "group",
     customSynopsis = {"Usage: signalbox auth group set|list|delete [OPTIONS]", ""},

@@ -26,7 +26,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code signalbox identity}. */
 @Command(
     name = "identity",
     customSynopsis = {"Usage: signalbox identity set|show|rotate|export|delete [OPTIONS]", ""},

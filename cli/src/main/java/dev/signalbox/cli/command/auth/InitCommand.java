@@ -169,7 +169,10 @@ final class InitCommand extends ClientCommand {
     return login.endpoint();
   }
 
-  /** Frees the data directory for a real server. Tasks continue, as in any restart. */
+  /**
+   * Stops the local server that this command started, so that {@code signalbox server} can use the
+   * data directory. Running tasks continue.
+   */
   private static void stopLocalServer(Path dataDir) {
     if (AddressFile.alive(dataDir).isPresent()) {
       LocalServer.owner(dataDir)

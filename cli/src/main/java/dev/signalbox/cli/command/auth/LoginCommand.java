@@ -151,7 +151,7 @@ public final class LoginCommand extends HelpOption implements Callable<Integer> 
             found.context());
   }
 
-  /** The first server's host, with a number if that is taken. */
+  /** Names a new context after the first server's host, adding a number if the name is taken. */
   static String newName(Contexts saved, RemoteEndpoint endpoint) {
     String host =
         endpoint.describe().replaceFirst(":[0-9]+(,.*)?$", "").replaceAll("[^A-Za-z0-9.-]", "");
@@ -163,7 +163,7 @@ public final class LoginCommand extends HelpOption implements Callable<Integer> 
         .orElseThrow();
   }
 
-  /** Returns a session's token, or nothing if only a token can log in here. */
+  /** Logs in with single sign-on and returns the session token; empty if SSO is unavailable. */
   private Optional<String> singleSignOn(Target target, Contexts saved, String ca) {
     String cluster =
         saved.all().containsKey(target.context()) ? saved.named(target.context()).cluster() : "";
@@ -180,7 +180,7 @@ public final class LoginCommand extends HelpOption implements Callable<Integer> 
               SsoGrpc.getStartDeviceLoginMethod(), StartDeviceLoginRequest.getDefaultInstance()));
     } catch (CliException e) {
       if (e.getCause() != null && ClusterTrust.rejection(e.getCause()).isPresent()) {
-        // A token identifies its cluster's CA, so it may still work.
+        // Fall back to a token login, which may work because a token identifies its cluster's CA.
         Session.say(process, "cannot check for single sign-on: " + e.line());
       } else if (!e.is(ErrorCode.SSO_NOT_CONFIGURED)) {
         throw e;

@@ -13,7 +13,6 @@ import dev.signalbox.cli.terminal.ExitCode;
 import dev.signalbox.core.error.ErrorCode;
 import picocli.CommandLine.Command;
 
-/** {@code signalbox logout}. */
 @Command(
     name = "logout",
     description = {

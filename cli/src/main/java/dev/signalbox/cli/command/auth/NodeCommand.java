@@ -16,7 +16,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code signalbox auth node}. */
 @Command(
     name = "node",
     customSynopsis = {"Usage: signalbox auth node list|revoke [ID] [OPTIONS]", ""},

@@ -255,7 +255,7 @@ public final class PolicyCommand extends CommandGroup {
     target.printer(context).line(deleted, "the policy of " + name + " is deleted");
   }
 
-  /** Tells the admin who has just secured a cluster what its namespaces may run. */
+  /** Prints what the namespaces' policies allow, after a cluster has been secured. */
   static void explain(ProcessContext context, Session session) {
     List<Policy> all = all(session);
     List<String> unrestricted =

@@ -15,7 +15,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code signalbox auth rate-limit}. */
 @Command(
     name = "rate-limit",
     customSynopsis = {"Usage: signalbox auth rate-limit list|set|reset [OPTIONS]", ""},

@@ -19,7 +19,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code signalbox secret store}. */
 @Command(
     name = "store",
     customSynopsis = {"Usage: signalbox secret store set|list|delete [NAME] [OPTIONS]", ""},

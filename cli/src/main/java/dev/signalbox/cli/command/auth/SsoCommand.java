@@ -28,13 +28,12 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code signalbox auth sso}. */
 @Command(
     name = "sso",
     customSynopsis = {"Usage: signalbox auth sso set|show|delete [OPTIONS]", ""},
     description = {"Configure single sign-on with OpenID Connect.", ""})
 final class SsoCommand extends CommandGroup {
-  /** More than the server accepts, so that it rejects a longer file. */
+  /** Above the server's limit, so that an oversized secret is rejected instead of truncated. */
   private static final int SECRET_BYTES_MAX = 32 * 1_024;
 
   SsoCommand(ProcessContext context) {
@@ -177,7 +176,7 @@ final class SsoCommand extends CommandGroup {
     return next.build();
   }
 
-  /** No error repeats the argument, which may be the secret itself by mistake. */
+  /** Reads the secret from a file. Errors omit the file name, in case it is the secret itself. */
   private String secret(String file) {
     try (InputStream in =
         file.equals("-")

@@ -29,7 +29,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code signalbox auth token}. */
 @Command(
     name = "token",
     customSynopsis = {"Usage: signalbox auth token create|list|revoke [OPTIONS]", ""},

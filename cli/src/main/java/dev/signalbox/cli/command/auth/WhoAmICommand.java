@@ -10,7 +10,6 @@ import dev.signalbox.cli.terminal.ExitCode;
 import dev.signalbox.cli.text.Cells;
 import picocli.CommandLine.Command;
 
-/** {@code signalbox whoami}. */
 @Command(
     name = "whoami",
     description = {"Show your name and roles in the cluster.", ""})

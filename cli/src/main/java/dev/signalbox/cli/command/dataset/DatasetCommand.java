@@ -26,7 +26,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code signalbox dataset}: datasets and their updates. */
 @Command(
     name = "dataset",
     customSynopsis = {"Usage: signalbox dataset ACTION [OPTIONS] [ARGS]", ""},
@@ -139,7 +138,6 @@ public final class DatasetCommand extends CommandGroup {
                     : " is updated; it is in the trigger of " + jobs));
   }
 
-  /** The content of an update. */
   static final class UpdateOptions {
     @Option(
         names = "--window",

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** The text of a diagnosis: a line for each check, by node, and the next step below a problem. */
+/** Formats the doctor's report: a line per check, grouped by node, with advice for problems. */
 final class Report {
   private static final int STATUS_WIDTH = 7;
 

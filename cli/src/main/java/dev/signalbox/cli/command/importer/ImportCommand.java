@@ -23,7 +23,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code signalbox import}: converts the jobs of other schedulers to job files. */
 @Command(
     name = "import",
     customSynopsis = {"Usage: signalbox import KIND [OPTIONS] FILE|DIR", ""},

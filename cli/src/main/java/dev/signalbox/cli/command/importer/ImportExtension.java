@@ -13,10 +13,9 @@ public interface ImportExtension {
   String SYNCED_JOBS = ".signalbox-imported";
 
   /**
-   * How a git sync imports DAGs.
-   *
-   * @param version 2 or 3, or empty to detect it from the project
-   * @param start the cutover time
+   * How a git sync imports Airflow DAGs.
+   * @param version Airflow's major version, 2 or 3, or empty to detect it from the project
+   * @param start when Signalbox takes over scheduling from Airflow
    * @param acceptProblems whether to deploy although some features are not translated
    */
   record SyncSettings(String python, String version, String start, boolean acceptProblems) {}

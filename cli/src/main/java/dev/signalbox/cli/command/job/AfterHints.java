@@ -60,8 +60,8 @@ final class AfterHints {
     List<String> hints = new ArrayList<>();
     for (String reader : readers) {
       for (String writer : writers) {
-        // A table that the reader also writes is usually a scratch table. A declared reverse order
-        // is deliberate.
+        // No hint if the reader also writes the table, which suggests a scratch table, or if the
+        // writer is declared to run after the reader.
         if (!writers.contains(reader)
             && !waitsFor(reader, table)
             && !comesAfter(reader, writer)

@@ -25,7 +25,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code signalbox backfill}: runs a job for past scheduled times. */
 @Command(
     name = "backfill",
     customSynopsis = {

@@ -21,7 +21,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code signalbox event}: sends external events that trigger jobs. */
 @Command(
     name = "event",
     customSynopsis = {"Usage: signalbox event send EVENT [OPTIONS]", ""},

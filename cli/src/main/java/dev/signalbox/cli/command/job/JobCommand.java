@@ -42,7 +42,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code signalbox job}: manages registered jobs. */
 @Command(
     name = "job",
     // CommandTree adds only the actions that a command line needs.

@@ -32,7 +32,7 @@ final class JobExport {
     Path directory = Objects.requireNonNull(place.getParent());
     Optional<ProjectAssets> project = ProjectAssets.of(document.getText());
     if (project.isPresent()) {
-      // The job file goes one level down for each "..", so that its root is inside the export.
+      // Nest the job file once per ".." in the project root, so the root stays in the export.
       Path root = Path.of(project.get().root()).normalize();
       for (Path name : root) {
         directory = name.toString().equals("..") ? directory.resolve("jobs") : directory;

@@ -19,7 +19,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code signalbox init}: writes {@code examples/project} or {@code examples/python-project}. */
+/**
+ * {@code signalbox init}: creates a project from the template {@code examples/project} or {@code
+ * examples/python-project}.
+ */
 @Command(
     name = "init",
     description = {

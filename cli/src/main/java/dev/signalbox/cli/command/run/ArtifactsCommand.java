@@ -30,7 +30,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code signalbox artifacts}: lists or downloads the files that a run's tasks produced. */
 @Command(
     name = "artifacts",
     customSynopsis = "signalbox artifacts [OPTIONS] RUN [PATH...]",

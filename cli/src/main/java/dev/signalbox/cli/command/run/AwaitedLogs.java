@@ -10,7 +10,7 @@ import dev.signalbox.cli.terminal.CliException;
 import dev.signalbox.cli.terminal.Screen;
 import dev.signalbox.cli.text.Times;
 
-/** Prints the logs of the separate runs that the tasks of a finished run have waited for. */
+/** Prints the logs of other runs that a finished run's tasks started and waited for. */
 record AwaitedLogs(Session session, Screen screen) {
   void print(String runId) {
     try {
@@ -23,7 +23,8 @@ record AwaitedLogs(Session session, Screen screen) {
   private void print(Run run) {
     for (Task task : run.getTasksList()) {
       String id = task.getValuesOrDefault("run", "");
-      // A nested job has no attempts, and a task with "wait: false" ends before its run.
+      // Skip nested jobs, which have no attempts, and tasks with "wait: false", which end before
+      // the run that they started.
       if (task.getKind().equals("job") && task.getAttemptsCount() > 0 && !id.isEmpty()) {
         Run other = get(id);
         var ended = Times.instant(task.getAttemptsList().getLast().getEndTime());

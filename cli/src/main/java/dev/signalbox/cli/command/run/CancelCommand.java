@@ -15,7 +15,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code signalbox cancel}: ask a run to stop. */
 @Command(
     name = "cancel",
     customSynopsis = "signalbox cancel [OPTIONS] RUN|FILTERS",

@@ -17,7 +17,7 @@ import java.util.Optional;
 
 /** Fetches dataset details for the description of a run or job. An older server returns none. */
 record DatasetNotes(Session session) {
-  /** A paragraph on the updates that started the run, and on what it blocks. May be empty. */
+  /** Describes the dataset updates that started the run, and what its failure blocks, if any. */
   String ofRun(String run) {
     return ask(
             DatasetServiceGrpc.getGetRunDatasetsMethod(),

@@ -104,7 +104,10 @@ public final class DebugCommand extends SingleRunCommand {
     }
   }
 
-  /** Later archives replace the files of earlier ones, so all are unpacked before any is placed. */
+  /**
+   * Downloads the task's input files. All archives are unpacked in a staging directory first,
+   * because later ones replace files of earlier ones.
+   */
   private void receive(Session session, TaskInputs inputs, Path directory) throws IOException {
     if (inputs.getArchivesCount() == 0) {
       return;
@@ -204,7 +207,10 @@ public final class DebugCommand extends SingleRunCommand {
     }
   }
 
-  /** The IDE chooses the interpreter, so the script skips the task's environment. */
+  /**
+   * Writes a script that runs the task from an IDE. It uses the IDE's interpreter instead of the
+   * task's Python environment.
+   */
   private int write(TaskInputs inputs, Path directory, Path file) throws IOException {
     Map<String, String> variables = variables(inputs);
     variables.put("SIGNALBOX_VALUES", "/dev/stdout");

@@ -27,7 +27,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code signalbox diff}: compares two runs. */
 @Command(
     name = "diff",
     customSynopsis = "signalbox diff [OPTIONS] RUN1 RUN2",
@@ -130,7 +129,7 @@ public final class DiffCommand extends ClientCommand {
     return table.text(terminal);
   }
 
-  /** Colours states as usual, and other differences neutrally. */
+  /** Dims equal values, and colours run and task states that differ. */
   private static Cell cell(Difference difference, String value, Style style) {
     UnaryOperator<String> colour =
         difference.equal()

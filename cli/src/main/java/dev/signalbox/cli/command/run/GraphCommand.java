@@ -39,7 +39,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code signalbox graph}: shows the task dependencies of a run or a job file. */
 @Command(
     name = "graph",
     customSynopsis = "signalbox graph [OPTIONS] RUN|FILE",

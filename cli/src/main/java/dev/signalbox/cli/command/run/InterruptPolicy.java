@@ -15,13 +15,13 @@ final class InterruptPolicy {
   interface Actions {
     void say(String text);
 
-    /** Asks the server to cancel the run; returns soon. */
+    /** Asks the server to cancel the run, without waiting for it to end. */
     void cancel();
 
     /** Returns the command line that resumes following the run from the current position. */
     String resumeCommand();
 
-    /** Shows the link to the run's page. It may have to ask the server. */
+    /** Shows the link to the run's web page, which may need a server call. */
     void showLink();
 
     /** Exits the program after the delay. A later call replaces the delay. */

@@ -26,7 +26,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code signalbox list}: runs, newest first. */
 @Command(
     name = "list",
     customSynopsis = "signalbox list [OPTIONS]",
@@ -216,7 +215,7 @@ public final class ListCommand extends ClientCommand {
     return request;
   }
 
-  /** The moment that {@code --since} names. */
+  /** Parses {@code --since}: a duration before now, a date or an ISO instant. */
   static Instant since(ProcessContext context, String text) {
     var ago = Durations.parse(text);
     if (ago.isPresent()) {

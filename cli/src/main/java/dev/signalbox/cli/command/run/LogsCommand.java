@@ -59,7 +59,7 @@ public final class LogsCommand extends SingleRunCommand {
 
   private static final int HEARTBEAT_SECONDS = 10;
 
-  /** Used after a lost stream, in case a proxy's short idle timeout caused it. */
+  /** The heartbeat after a lost stream, in case a proxy's short idle timeout caused the loss. */
   private static final int SHORT_HEARTBEAT_SECONDS = 2;
 
   /** Shell completion candidates. */

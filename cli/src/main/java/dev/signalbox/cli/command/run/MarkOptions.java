@@ -82,8 +82,8 @@ final class MarkOptions {
   }
 
   /**
-   * Returns the marked task's unfinished dependencies. A mark takes effect at once, so later tasks
-   * no longer wait for them.
+   * Returns the unfinished dependencies of a task that is marked as skipped or succeeded. The task
+   * ends at once, so its downstream tasks no longer wait for those dependencies.
    */
   private static List<String> overtaken(Run run, String name) {
     boolean isLoop = run.getTasksList().stream().noneMatch(task -> task.getName().equals(name));

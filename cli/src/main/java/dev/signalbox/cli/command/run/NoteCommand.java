@@ -21,7 +21,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code signalbox note}: the notes of a run. */
 @Command(
     name = "note",
     customSynopsis = "signalbox note [OPTIONS] RUN [TEXT]",

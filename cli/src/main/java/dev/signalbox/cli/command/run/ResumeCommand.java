@@ -6,7 +6,6 @@ import dev.signalbox.cli.session.ProcessContext;
 import dev.signalbox.cli.terminal.ExitCode;
 import picocli.CommandLine.Command;
 
-/** {@code signalbox resume}. */
 @Command(
     name = "resume",
     customSynopsis = "signalbox resume [OPTIONS] RUN",

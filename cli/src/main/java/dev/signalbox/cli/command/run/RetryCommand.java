@@ -24,7 +24,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code signalbox retry}: retries a finished run as a new run. */
 @Command(
     name = "retry",
     customSynopsis = "signalbox retry [OPTIONS] RUN|FILTERS",

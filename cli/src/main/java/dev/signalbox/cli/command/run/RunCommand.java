@@ -12,7 +12,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code signalbox run}: submit and follow to the end. */
 @Command(
     name = "run",
     customSynopsis = {

@@ -100,7 +100,10 @@ final class RunDisplay {
     return ended.exitCode();
   }
 
-  /** The number of tasks decides whether log lines get a prefix, so only those that run count. */
+  /**
+   * Returns the spec without tasks that will not run, because the number of tasks decides whether
+   * log lines get a prefix.
+   */
   private static JobSpec withoutBypassed(Run run) {
     if (run.getTasksList().stream().noneMatch(Task::getBypassed)) {
       return run.getSpec();

@@ -20,7 +20,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Reads a run's assets as its tasks see them, with templates rendered. */
+/** Reads a run's assets (the files sent with its job), with templates rendered. */
 public final class RunFiles {
   private RunFiles() {}
 

@@ -61,7 +61,7 @@ final class RunFilters {
     return any;
   }
 
-  /** Resolves the RUN argument. A job name gets its namespace. */
+  /** Resolves the RUN argument, qualifying a job name with its namespace. */
   String one(ProcessContext context, String run) {
     return namespace.run(context, run);
   }

@@ -21,7 +21,7 @@ abstract class SingleRunCommand extends ClientCommand {
     super(context);
   }
 
-  /** The request for the selected run. A job name gets its namespace. */
+  /** The request for the selected run. A job name is qualified with its namespace. */
   final GetRequest selected() {
     return GetRequest.newBuilder().setRun(namespace.run(context, run)).build();
   }

@@ -20,7 +20,6 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code signalbox status}: shows a run's current state. */
 @Command(
     name = "status",
     customSynopsis = "signalbox status [OPTIONS] RUN",

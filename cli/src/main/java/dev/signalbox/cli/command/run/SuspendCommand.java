@@ -6,7 +6,6 @@ import dev.signalbox.cli.session.ProcessContext;
 import dev.signalbox.cli.terminal.ExitCode;
 import picocli.CommandLine.Command;
 
-/** {@code signalbox suspend}. */
 @Command(
     name = "suspend",
     customSynopsis = "signalbox suspend [OPTIONS] RUN",

@@ -20,7 +20,7 @@ final class WaitNotices implements AutoCloseable {
   private static final Duration CHECK_MAX = Duration.ofSeconds(20);
   private static final Duration CALL_TIME = Duration.ofSeconds(5);
 
-  /** A wait that keeps changing, such as a queue's list of runs, must not flood the output. */
+  /** Caps the notices, because a wait reason, such as a queue's list of runs, can keep changing. */
   private static final int NOTICES_MAX = 20;
 
   private final Session session;

@@ -23,7 +23,6 @@ import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code signalbox why}: what a run waits for. */
 @Command(
     name = "why",
     customSynopsis = "signalbox why [OPTIONS] RUN [TASK]",
@@ -104,7 +103,7 @@ public final class WhyCommand extends SingleRunCommand {
           .document(waiting.build(), () -> name + " has no runs\n" + lines(waits));
       return;
     }
-    // For a job, this state may be that of its next scheduled run, which does not exist yet.
+    // For a job, PENDING may refer to its next scheduled run, which does not exist yet.
     boolean upcoming = isJob && why.getStatus().getCode() == JobStatus.Code.PENDING;
     target
         .printer(context)

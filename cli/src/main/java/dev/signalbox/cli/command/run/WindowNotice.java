@@ -9,7 +9,7 @@ import dev.signalbox.cli.terminal.CliException;
 import dev.signalbox.cli.text.Cells;
 import java.util.Optional;
 
-/** Shows which window the server has chosen for a manual run of a scheduled job. */
+/** Shows the data interval that the server chose for a manual run of a scheduled job. */
 final class WindowNotice {
   private WindowNotice() {}
 

@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the SQL prompt's statements on one database connection, held by a run that reads them as its
- * input. The connection's state is lost when that run ends. Input typed before the user was
- * notified of that is discarded, because it could mean something else in a new session.
+ * input. The connection's state is lost when that run ends. Input typed before the user learns of
+ * the loss is discarded, because it could mean something else in a new session.
  */
 final class PromptSession implements SqlRunner, AutoCloseable {
   /** How long the session's run continues after the client has disappeared. */
@@ -95,7 +95,7 @@ final class PromptSession implements SqlRunner, AutoCloseable {
       }
       return succeeded;
     } catch (CliException e) {
-      // No error ends the prompt.
+      // Report the error, and keep the prompt open.
       say(e.line());
       return false;
     }
@@ -179,7 +179,7 @@ final class PromptSession implements SqlRunner, AutoCloseable {
     context.terminal().flush();
   }
 
-  /** Ends the session's SQL program, which reports it if an open transaction is rolled back. */
+  /** Ends the session's SQL program, which warns if it rolls back an open transaction. */
   @Override
   public void close() {
     InteractiveRun now = run;

@@ -29,7 +29,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code signalbox sql}: a prompt, or a program from the command line. */
 @Command(
     name = "sql",
     customSynopsis = "signalbox sql [OPTIONS]",

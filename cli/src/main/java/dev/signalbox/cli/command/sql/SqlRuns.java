@@ -115,7 +115,7 @@ final class SqlRuns {
     cancelIfKnown();
   }
 
-  /** A request for a program, as the only task of its run. */
+  /** Builds the request for a run whose only task is the SQL program. */
   static RunRequest.Builder request(
       ProcessContext context, Session session, Where where, String program, boolean input) {
     String datasource = where.datasource();

@@ -19,7 +19,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Runs git for the task of a sync. Credentials reach git through its environment and files. */
+/**
+ * Runs git for the task that deploys jobs from a repository. Credentials reach git through its
+ * environment and files.
+ */
 final class GitRemote {
   static final String TOKEN = "SYNC_TOKEN";
   static final String USERNAME = "SYNC_USERNAME";
@@ -81,7 +84,7 @@ final class GitRemote {
         "ssh -F /dev/null -o BatchMode=yes -o StrictHostKeyChecking=yes -o ConnectTimeout=30";
     String key = env.get(KEY_FILE);
     if (key != null) {
-      // ssh requires a private file that ends with a newline. Its directory is in memory.
+      // ssh needs an owner-only key file with a final newline. The file is in memory, not on disk.
       Path file = Path.of(key);
       Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
       Files.writeString(file, Files.readString(file).replace("\r", "").strip() + "\n");

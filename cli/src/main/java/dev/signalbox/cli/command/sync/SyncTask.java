@@ -28,12 +28,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** The task of a git sync: packs the jobs of a commit for its server to apply. It calls no API. */
+/**
+ * The task that deploys jobs from git. It packages a commit's jobs for the server to apply, and
+ * calls no API.
+ */
 public record SyncTask(ProcessContext context, GitSync sync) {
-  /**
-   * The environment variable with the task's state: the commit and path that the last successful
-   * run applied.
-   */
+  /** The environment variable with the commit and path that the last successful run applied. */
   static final String APPLIED = "SYNC_APPLIED";
 
   static final String RUN_KIND = "SYNC_RUN_KIND";
@@ -45,8 +45,8 @@ public record SyncTask(ProcessContext context, GitSync sync) {
   static final String ACCEPT_PROBLEMS = "SYNC_ACCEPT_PROBLEMS";
 
   /**
-   * The variable with the time of the first import, kept as task state so that later imports do not
-   * move the cutover.
+   * The variable with the time of the first import. It is stored between runs, so that later
+   * imports do not move the cutover from Airflow.
    */
   static final String IMPORTED_SINCE = "SYNC_IMPORTED_SINCE";
 
@@ -63,7 +63,7 @@ public record SyncTask(ProcessContext context, GitSync sync) {
           "the namespace's policy does not allow a repository on the server's disk; use an https or ssh URL");
     }
     Path scratch = context.directory();
-    // This fails in a reused directory, whose pack could belong to an older commit.
+    // Deliberately fails in a reused directory, which could hold an older commit's jobs.
     Files.createDirectory(scratch.resolve(GitSync.PACK));
     GitRemote remote = new GitRemote(context, sync, scratch);
     GitRemote.Head head = remote.head();

@@ -194,7 +194,7 @@ final class RealTestServer implements JobTestServer {
                     () -> command(line), Thread.ofVirtual().name("test-sql")::start)
                 .completeOnTimeout(late, remainingMs(), TimeUnit.MILLISECONDS)
                 .join();
-    // The SQL command has replaced the handler of Ctrl-C.
+    // Restore the Ctrl-C handler, which the SQL command has replaced.
     Interrupts.onInterrupt(RealTestServer::exit);
     if (ended.code() == ExitCode.INTERRUPTED || ended.code() == ExitCode.UNREACHABLE) {
       throw new CliException(ended.code(), ended.err().strip());

@@ -28,8 +28,8 @@ final class TemporaryServer implements ServerStarter, AutoCloseable {
   private static final long EXIT_SECONDS_MAX = 60;
 
   /**
-   * Runs the server, then deletes its directory. If the server fails, {@code read} delays that
-   * until the command has reported the log.
+   * Runs the server, then deletes its directory. If the server fails, {@code read} delays the
+   * deletion until the CLI has reported the server's log.
    */
   private static final String SCRIPT =
       """
@@ -96,7 +96,7 @@ final class TemporaryServer implements ServerStarter, AutoCloseable {
     return directory.resolve("server.log");
   }
 
-  /** The server is started only once, because a second one would run interrupted stubs. */
+  /** Never restarts the server, which would really run the stubbed tasks that were interrupted. */
   @Override
   public synchronized StartedServer start(Path dataDir) {
     if (shell == null || !processes.isEmpty()) {

@@ -34,7 +34,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code signalbox test}: jobs are tested without a server. */
 @Command(
     name = "test",
     sortOptions = false,
@@ -57,7 +56,7 @@ import picocli.CommandLine.Parameters;
 public final class TestCommand implements Callable<Integer> {
   private static final String ENDING = ".test.yaml";
 
-  /** Recognizes a test file by either key, so that a typo in the other is still reported. */
+  /** Matches either "tests" or "expect", so a file with a typo in one still counts as a test. */
   private static final Pattern TEST_KEY = Pattern.compile("(?m)^\\W?tests\\b|\\bexpect\\b");
 
   private final ProcessContext context;

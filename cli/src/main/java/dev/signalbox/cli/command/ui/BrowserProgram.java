@@ -61,7 +61,7 @@ record BrowserProgram(ProcessContext context) {
   }
 
   private void start(List<String> command) {
-    // In a session of its own, so that Ctrl-C in this terminal does not close the browser.
+    // Use setsid, so that Ctrl-C in this terminal does not close the browser.
     List<String> detached = Stream.concat(find("setsid").stream(), command.stream()).toList();
     try {
       new ProcessBuilder(detached)

@@ -24,7 +24,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code signalbox ui}. */
 @Command(
     name = "ui",
     customSynopsis = "signalbox ui [OPTIONS] [RUN|JOB]",
