@@ -14,8 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The other servers of the cluster, and the one way to ask them in turn.
- *
+ * Lists the cluster's other servers, and calls them one after another.
  * @param self the id of this server
  */
 public record OtherServers(String self, Group group, MemberChannels channels) {
@@ -41,7 +40,7 @@ public record OtherServers(String self, Group group, MemberChannels channels) {
     return preferring("");
   }
 
-  /** As {@link #all}, with this server first unless its last call timed out. */
+  /** Like {@link #all}, but the given server comes first unless its last call timed out. */
   public List<Member> preferring(String id) {
     return group
         .members()

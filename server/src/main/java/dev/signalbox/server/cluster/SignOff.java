@@ -59,7 +59,7 @@ public record SignOff(Cluster cluster, Replica replica) implements AutoCloseable
     try {
       cluster.handOver().transfer("");
     } catch (ServiceException e) {
-      // This server is not the leader, or no other can be. An election follows if one is needed.
+      // This server is not the leader, or has no successor. An election follows if needed.
     }
   }
 

@@ -29,7 +29,6 @@ public final class StateCheck {
    */
   private static final int COMPARED_MAX = 8;
 
-  /** What a comparison has shown. */
   enum Verdict {
     AGREES,
     DIFFERS,
@@ -110,7 +109,6 @@ public final class StateCheck {
     return Verdict.OPEN;
   }
 
-  /** Returns this member's state hashes for another member's request. */
   List<Long> hashes(StateHashesRequest request) {
     // The state's encoding depends only on the feature level, so hashes are comparable across
     // releases.

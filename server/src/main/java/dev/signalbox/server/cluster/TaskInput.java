@@ -8,6 +8,6 @@ import java.util.concurrent.CompletionStage;
 /** Sends a client's input to a live attempt, wherever it runs. */
 @FunctionalInterface
 public interface TaskInput {
-  /** Completes when the attempt has room for the part, which may be never. */
+  /** Completes when the attempt has buffer space for this input, which may never happen. */
   CompletionStage<InputTaken> input(AttemptKey attempt, InputPart part);
 }

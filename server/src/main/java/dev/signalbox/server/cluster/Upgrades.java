@@ -66,7 +66,7 @@ public final class Upgrades {
     return Builds.mismatch(build, replica.level()).isEmpty();
   }
 
-  /** Rejects a server or worker that does not support the cluster's level. */
+  /** Rejects a server or worker that does not support the cluster's feature level. */
   public void requireSupported(Build caller) throws StatusException {
     String mismatch = Builds.mismatch(caller, replica.level()).orElse(null);
     if (mismatch != null) {
@@ -83,7 +83,8 @@ public final class Upgrades {
     Stream.concat(
             others.group().members().all().map(Group.Member::id),
 
-            // The worker of a removed server stays registered until its lease expires.
+            // Skips the servers' own workers: that of a removed server stays registered until its
+            // lease expires.
             replica.workerStatuses(0).stream()
                 .filter(worker -> !worker.labels().contains(Labels.SERVER))
                 .map(worker -> worker.id().value()))
@@ -106,7 +107,7 @@ public final class Upgrades {
     return System.nanoTime() - reportTimeout().toNanos();
   }
 
-  /** Adds the level and the builds to the leader's description of the cluster. */
+  /** Adds the feature level and each member's build to the cluster's description. */
   ClusterInfo describe(ClusterInfo cluster) {
     UpgradePlan plan = plan(recentNs());
     ClusterInfo.Builder info =
@@ -120,7 +121,10 @@ public final class Upgrades {
     return info.build();
   }
 
-  /** Called every second. A single server finalizes by itself once its workers are upgraded. */
+  /**
+   * Called every second. A single server raises the feature level automatically once its workers
+   * are upgraded.
+   */
   public void round() {
     long recentNs = recentNs();
     reports.values().removeIf(report -> recentNs - report.atNs() > REPORT_TIMEOUT.toNanos());
@@ -137,7 +141,7 @@ public final class Upgrades {
     }
   }
 
-  /** Asks the leader to raise the level to the highest one. Blocks. */
+  /** Asks the leader to raise the feature level to the highest supported one. Blocks. */
   void finalizeUpgrade() {
     Optional<Group.Member> leader = others.leader();
     if (leader.isEmpty()) {
@@ -148,7 +152,7 @@ public final class Upgrades {
       var stub = others.stub(leader.get(), reportTimeout().plus(COMMIT_TIMEOUT).toMillis());
       ServiceException.throwIfSet(
           stub.raiseLevel(RaiseLevelRequest.getDefaultInstance()).getRefusal());
-      // The caller's next request to this server may need the new level.
+      // The caller's next request to this server may need the new feature level.
       replica.barrier().await();
     } catch (StatusRuntimeException e) {
       throw e.getStatus().getCode() == Status.Code.UNIMPLEMENTED
@@ -187,7 +191,10 @@ public final class Upgrades {
     }
   }
 
-  /** Earlier reports do not count: a server may have been stopped for a rollback since. */
+  /**
+   * Waits for new build reports, because a server may have been stopped for a rollback since its
+   * last one.
+   */
   private UpgradePlan freshPlan() throws InterruptedException {
     long startNs = System.nanoTime();
     UpgradePlan plan = plan(startNs);

@@ -13,7 +13,7 @@ import java.util.List;
 final class Voters {
   private Voters() {}
 
-  /** The group with the newcomer, or with the new address of a member that it has. */
+  /** Adds a member to the group, or updates its address if it is already there. */
   static Members with(Members now, Member newcomer) {
     List<Member> all = new ArrayList<>();
     // Keeps the order, so that current voters remain voters.

@@ -32,7 +32,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** How a separate worker proves who it is: by its own certificate, or by the shared key. */
+/** A separate worker's credentials: its own certificate, or the cluster's shared key. */
 public final class WorkerCredentials {
   private static final Logger LOG = LoggerFactory.getLogger(WorkerCredentials.class);
   private static final long CALL_MS_MAX = 5_000;
@@ -53,7 +53,10 @@ public final class WorkerCredentials {
     this.blocking = blocking;
   }
 
-  /** Enrolls a new worker. With a join token, also one whose certificate is missing or expired. */
+  /**
+   * Enrolls a new worker. With a join token, also re-enrolls a worker whose certificate is missing
+   * or expired.
+   */
   public void open() throws IOException, GeneralSecurityException {
     boolean known = dataDir.worker().isPresent();
     if (!known && !dataDir.isNew()) {

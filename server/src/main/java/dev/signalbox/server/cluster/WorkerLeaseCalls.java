@@ -21,7 +21,7 @@ import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Renews the leases of this server's workers with the leader, and grants them as the leader. */
+/** Asks the leader to renew the leases of this server's workers. On the leader, grants them. */
 public final class WorkerLeaseCalls {
   private static final Logger LOG = LoggerFactory.getLogger(WorkerLeaseCalls.class);
   private static final long TIMEOUT_MS = 2_000;
@@ -131,7 +131,7 @@ public final class WorkerLeaseCalls {
             .thenApply(applied -> applied ? Optional.of(lease) : Optional.empty());
   }
 
-  /** Takes the state's lock. The response follows when a quorum has confirmed this leader. */
+  /** Grants a lease once a quorum has confirmed this leader. Takes the state's lock. */
   CompletionStage<RenewResponse> grant(RenewRequest request) {
     request.getFetchedList().forEach(run -> replica.fetched(new RunId(run)));
     conditions.tell(request);

@@ -85,7 +85,7 @@ public final class Operations {
     doctor.register(table);
   }
 
-  /** Adds the metrics, and logs changes of the cluster. Must precede the start of the log. */
+  /** Registers the metrics, and logs cluster changes. Call it before the Raft log starts. */
   public void watch(StateApplier applier, ClusterService server) {
     var watch = new ClusterWatch(cluster, cluster.replica(), context.config().cluster().lease());
     applier.onWorkerLost(watch::workerLost);
@@ -103,7 +103,10 @@ public final class Operations {
     metrics.addLast(new StateMetrics(cluster.replica()::read, System::currentTimeMillis)::collect);
   }
 
-  /** Starts the reports that quotas and placement rely on. The log must have been replayed. */
+  /**
+   * Starts reporting worker capabilities and expired output, which task placement and quotas need.
+   * The Raft log must have been replayed.
+   */
   public void startPolicyReports() {
 
     context.ticker().nowAndEvery(CAPABILITIES_ROUND_MS, capabilities::round);
@@ -115,7 +118,7 @@ public final class Operations {
     var alerts =
         new AlertSender(
             receivers, new AlertReplica(cluster.replica()), context.blocking(), System::nanoTime);
-    // A run that ended before its channel is in the state would send no alert.
+    // Waits until the alert channels are replicated: a run that ends earlier sends no alert.
     alerts
         .configure()
         .copy()

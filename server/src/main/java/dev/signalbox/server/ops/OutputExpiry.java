@@ -63,8 +63,8 @@ final class OutputExpiry {
   }
 
   /**
-   * Adds up the runs that still exist although their periods have expired, as with a job's own
-   * retention.
+   * Sums, by namespace, the output bytes of runs that outlive the default retention, such as those
+   * of a job with its own retention.
    */
   private SortedMap<String, Long> retained(long untilMs) {
     Map<String, Long> countedFromMs = read(stored -> stored.countedFromMs(untilMs));

@@ -30,10 +30,10 @@ import org.jspecify.annotations.Nullable;
  * defines its file names.
  */
 public final class DataDir implements AutoCloseable {
-  /** Marks that the history lacks earlier runs. */
+  /** A marker file that exists while the history lacks some earlier runs. */
   public static final String HISTORY_GAP = "history.gap";
 
-  /** Exists if the cluster was founded here although the configuration may have {@code join}. */
+  /** A marker file: the cluster was founded here, even if the configuration sets {@code join}. */
   public static final String FOUNDED_WITH_JOIN = "founded-with-join";
 
   public static final String BLOBS = "blobs";
@@ -206,7 +206,6 @@ public final class DataDir implements AutoCloseable {
     return Files.exists(root.resolve(WORKER_KEY)) ? Optional.of(member()) : Optional.empty();
   }
 
-  /** Stores a new worker's id and key. */
   public void enroll(String worker, String key) throws IOException {
     write(ConfigLoader.MEMBER, (worker + "\n").getBytes(StandardCharsets.UTF_8), true);
     write(WORKER_KEY, key.getBytes(StandardCharsets.US_ASCII), true);
@@ -248,7 +247,7 @@ public final class DataDir implements AutoCloseable {
     return Files.exists(file) ? Optional.of(Files.readString(file)) : Optional.empty();
   }
 
-  /** Whether the cluster began in this directory. */
+  /** Whether this directory belongs to the server that founded the cluster. */
   public boolean founded() throws IOException {
     return member().equals(ConfigLoader.FOUNDER);
   }

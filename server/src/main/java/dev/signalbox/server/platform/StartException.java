@@ -3,7 +3,7 @@ package dev.signalbox.server.platform;
 import dev.signalbox.core.error.ErrorCode;
 import org.jspecify.annotations.Nullable;
 
-/** The server cannot start, for a reason that its user can do something about. */
+/** A startup failure that the user can fix. */
 public final class StartException extends Exception {
   private static final long serialVersionUID = 1;
 

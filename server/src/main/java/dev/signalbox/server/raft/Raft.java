@@ -61,7 +61,7 @@ public final class Raft {
     replica = new Replica(applier, log, leader.apply(log.group()), Timers.on(context.blocking()));
   }
 
-  /** The applier's ports with real clocks and the configured limits. */
+  /** Builds the state applier's dependencies, with real clocks and the configured limits. */
   public static StateApplier.Ports ports(
       ServerConfig config, Archive archive, QueueCommand.RegisterWorker worker, WorkerPort port) {
     var limits =

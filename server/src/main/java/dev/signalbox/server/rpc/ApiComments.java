@@ -36,7 +36,7 @@ public final class ApiComments {
     }
   }
 
-  /** A path has pairs of a field number and an index, starting at the file. */
+  /** Resolves a protobuf source path (pairs of field number and index) to a full name. */
   private static String name(FileDescriptorProto file, List<Integer> path) {
     StringBuilder name = new StringBuilder(file.getPackage());
     Message at = file;

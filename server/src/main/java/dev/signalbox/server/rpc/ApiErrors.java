@@ -22,7 +22,7 @@ public final class ApiErrors {
 
   private ApiErrors() {}
 
-  /** The same error for every defect of a token. */
+  /** The error for an invalid run token, regardless of why it is invalid. */
   public static ServiceException badToken() {
     return new ServiceException(
         ErrorCode.TOKEN_INVALID,
@@ -50,9 +50,8 @@ public final class ApiErrors {
   }
 
   /**
-   * For a job that is not registered.
-   *
-   * @param hint what was probably meant, as a sentence; may be empty
+   * The error for an unregistered job.
+   * @param hint a sentence that suggests a similar name; may be empty
    */
   public static ServiceException noSuchJob(String name, String hint) {
     return new ServiceException(
@@ -91,9 +90,8 @@ public final class ApiErrors {
   }
 
   /**
-   * Lists the problems of a document with their positions, under the first one's code.
-   *
-   * @param name of the document; may be empty
+   * Lists a document's problems with their positions. Uses the first problem's error code.
+   * @param name the document's name; may be empty
    */
   public static ServiceException badDocument(
       String name, List<dev.signalbox.jobfile.yaml.Problem> problems) {
@@ -112,7 +110,7 @@ public final class ApiErrors {
         "two documents define the job " + Quoting.quote(name) + "; rename one of them");
   }
 
-  /** Joins the errors of several documents, under the first one's code. */
+  /** Combines the errors of several documents, using the first error's code. */
   public static ServiceException badDocuments(List<ServiceException> problems) {
     String text = problems.stream().map(ServiceException::text).collect(Collectors.joining("; "));
     return new ServiceException(problems.getFirst().code(), ErrorCode.Status.INVALID, text);
@@ -147,7 +145,7 @@ public final class ApiErrors {
     };
   }
 
-  /** The errors of queues and concurrency limits. */
+  /** Translates a rejection about a queue or concurrency limit into an API error. */
   private static ServiceException ofLimit(Decision.Rejected rejected, String value) {
     return switch (rejected.reason()) {
       case UNKNOWN_QUEUE ->
@@ -177,7 +175,6 @@ public final class ApiErrors {
     };
   }
 
-  /** Translates the rejection of a command. */
   public static ServiceException rejected(Decision.Rejected rejected) {
     String value = Quoting.quote(rejected.detail());
     return switch (rejected.reason()) {
@@ -251,7 +248,6 @@ public final class ApiErrors {
                 + " secrets and variables (below feature level 5, also 64 MiB in total); delete some");
   }
 
-  /** A rejected change of registered jobs. */
   private static ServiceException rejectedJobs(Decision.Rejected rejected) {
     String what = rejected.detail();
     return switch (rejected.reason()) {

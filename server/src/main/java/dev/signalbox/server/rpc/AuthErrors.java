@@ -16,7 +16,7 @@ public final class AuthErrors {
     return new ServiceException(ErrorCode.FORBIDDEN, cause);
   }
 
-  /** The caller lacks a role, given as in "runner in etl". */
+  /** The error for a missing role. {@code needed} has the form "runner in etl". */
   public static ServiceException lacks(Caller caller, String needed) {
     return forbidden(
         "this call needs the role %s, and %s has %s; ask an admin for the role"

@@ -3,7 +3,6 @@ package dev.signalbox.server.rpc;
 import dev.signalbox.core.run.RunId;
 import java.util.Optional;
 
-/** Establishes who makes a call. */
 public interface Authenticator {
   /**
    * Identifies the caller of an operation.
@@ -22,6 +21,6 @@ public interface Authenticator {
   /** The error that ends an open call whose credentials are no longer valid. Does not block. */
   Optional<ServiceException> lapsed(Caller caller);
 
-  /** The run of a valid run token. */
+  /** The id of the run that a run token refers to; empty if the token is invalid. */
   Optional<RunId> runOf(String token);
 }

@@ -8,9 +8,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Checks an identified caller against the permission of an operation. By default a call needs its
- * role in all namespaces. It passes with the role in any namespace only if its handler checks the
- * namespace, as its kind of resource or {@code any_namespace} declares.
+ * Checks a caller against an operation's permission. By default the caller needs the role in all
+ * namespaces. If the resource is namespaced or the operation sets {@code any_namespace}, the role
+ * in any one namespace suffices, and the handler checks the actual namespace.
  */
 final class Authorizer {
   private static final Set<String> NAMESPACED_KINDS =

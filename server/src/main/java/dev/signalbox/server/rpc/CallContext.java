@@ -7,13 +7,12 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a handler knows about its call, whatever the protocol.
- *
- * @param client tells a waiting handler when the client has left
- * @param sizing measures a page in the form in which it will be sent
+ * The protocol-independent context of a call.
+ * @param client notifies a waiting handler when the client disconnects
+ * @param sizing measures the size of a response in its wire format
  * @param blocking runs work that may block
- * @param provisional null unless the call was admitted without the read barrier that its token
- *     needs
+ * @param provisional null unless the call was authorized with possibly stale settings; see {@link
+ * OptimisticWrite}
  */
 public record CallContext(
     Caller caller,
@@ -25,7 +24,7 @@ public record CallContext(
     this(caller, client, sizing, blocking, null);
   }
 
-  /** Leaves the event loop for work that may block. */
+  /** Runs blocking work off the event loop. */
   public <T> CompletionStage<T> offload(Callable<T> work) {
     CompletableFuture<T> result = new CompletableFuture<>();
     blocking.execute(

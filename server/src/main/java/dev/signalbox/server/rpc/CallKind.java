@@ -35,7 +35,7 @@ public enum CallKind {
     };
   }
 
-  /** Whether its effect, and so its response, may belong in the audit log. */
+  /** Whether such a call may change something, so that the audit log may need its response. */
   public boolean mayChange() {
     return this != READ && this != INTERNAL;
   }

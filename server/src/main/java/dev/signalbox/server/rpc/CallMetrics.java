@@ -44,12 +44,14 @@ public final class CallMetrics implements CallObserver {
   private record Tally(
       Key key, LongAdder calls, @Nullable DurationHistogram durations, boolean mayWait) {}
 
-  /** Keys beyond the limit share the tally of an overflow key. */
+  /** Counters by key. Once the series limit is reached, new keys share an overflow counter. */
   private final Map<Key, Tally> tallies = new ConcurrentHashMap<>();
 
   private int room;
 
-  /** Uses at most a third of the series, and one per protocol and outcome for the overflow. */
+  /**
+   * Uses at most a third of the series limit, plus one overflow series per protocol and outcome.
+   */
   public CallMetrics(int seriesMax) {
     room = seriesMax / 3;
   }

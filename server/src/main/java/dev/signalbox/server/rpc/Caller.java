@@ -31,18 +31,18 @@ public record Caller(Kind kind, String name, String tokenId, Grants grants) {
   /** How a caller was identified. */
   public enum Kind {
     ANONYMOUS,
-    /** By an API token or a session. */
+    /** Identified by an API token or a login session. */
     USER,
-    /** By a join token for servers. */
+    /** Identified by a server join token. */
     NEW_SERVER,
-    /** By a join token for workers. */
+    /** Identified by a worker join token. */
     NEW_WORKER,
     SERVER,
     WORKER,
     SYSTEM
   }
 
-  /** Whether a server needs a current state to know that the caller's token is still valid. */
+  /** Whether the caller's token can be revoked, so that checking it needs up-to-date state. */
   public boolean isRevocable() {
     return !tokenId.isEmpty() && !tokenId.equals(OWNER_TOKEN_ID);
   }

@@ -13,7 +13,10 @@ import java.util.regex.Pattern;
 public record ClientAddresses(Predicate<InetAddress> trusted) {
   private static final Pattern WITH_PORT = Pattern.compile("(\\[.*]|[0-9.]+):[0-9]+");
 
-  /** Each proxy appends its peer, so a client controls everything left of its own address. */
+  /**
+   * Reads X-Forwarded-For from the right, up to the first untrusted address. The client can forge
+   * anything further left.
+   */
   public InetAddress of(Arrival arrival) {
     InetAddress client = arrival.connection().remote().getAddress();
     if (!trusted.test(client)) {

@@ -26,8 +26,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Every call passes here, whatever its protocol. The dispatcher passes the read barrier, identifies
- * the caller, checks the operation's permission, and reports the call when it has ended.
+ * The entry point for all calls, in any protocol. It waits for up-to-date state (the read barrier),
+ * identifies the caller, checks the permission, and reports the call when it ends.
  */
 public final class Dispatcher {
   private static final CompletableFuture<Boolean> PASSED = CompletableFuture.completedFuture(true);
@@ -68,12 +68,12 @@ public final class Dispatcher {
     barrier = reads;
   }
 
-  /** Enables {@link OptimisticWrite}s for as long as the supplier has a version. */
+  /** Enables {@link OptimisticWrite}s whenever the supplier returns a settings version. */
   public void admitOptimistically(Supplier<OptionalLong> version) {
     settingsVersion = version;
   }
 
-  /** Starts a call. The transport then admits it, and ends it in any case. */
+  /** Starts a call. The transport must then call {@code admit}, and always {@code end}. */
   public Call begin(Operation operation, Arrival arrival) {
     return new Call(operation, arrival);
   }
@@ -207,7 +207,7 @@ public final class Dispatcher {
       }
     }
 
-    /** One barrier serves both the check of the credentials and the handler's reads. */
+    /** Starts the read barrier once per call, for both the credential check and the handler. */
     private CompletableFuture<Boolean> passBarrier() {
       CompletableFuture<Boolean> started = passed;
       if (started == null) {
@@ -259,7 +259,7 @@ public final class Dispatcher {
       }
     }
 
-    /** Sets how the transport ends an admitted call whose credentials lapse. It must not block. */
+    /** Sets a non-blocking callback that aborts the call if its credentials become invalid. */
     public void onLapse(Consumer<ServiceException> interrupt) {
       if (operation.isInterruptible()
           && operation.rule().getPermission() != Permission.PERMISSION_PUBLIC) {

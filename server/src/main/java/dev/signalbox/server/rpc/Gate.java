@@ -4,7 +4,7 @@ import dev.signalbox.core.error.ErrorCode;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Whether the server takes users' calls yet, and the limits that apply to them. */
+/** Tracks whether the server accepts user calls yet, and holds the request limits. */
 public final class Gate {
   private final ServiceLimits limits;
   private final InboundBytes inbound;

@@ -33,7 +33,6 @@ public final class InboundBytes {
     return held.get();
   }
 
-  /** Starts tracking an incoming request. */
   public Request begin() {
     return new Request();
   }

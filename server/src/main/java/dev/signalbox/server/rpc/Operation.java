@@ -33,7 +33,7 @@ public record Operation(
     return new Operation(name, rule, rpc, true);
   }
 
-  /** An RPC of our .proto files. */
+  /** Reads the operation from the RPC's options in its .proto file. */
   public static Operation of(Descriptors.MethodDescriptor rpc) {
     return new Operation(
         rpc.getService().getFullName() + "/" + rpc.getName(),
@@ -66,7 +66,7 @@ public record Operation(
           PERMISSION_BACKUP,
           PERMISSION_METRICS ->
           true;
-      case PERMISSION_PUBLIC -> rpc != null; // The steps of a login, and webhooks.
+      case PERMISSION_PUBLIC -> rpc != null; // Public RPCs are logins and webhooks.
       default -> false;
     };
   }
@@ -107,7 +107,7 @@ public record Operation(
     };
   }
 
-  /** Whether it streams or only reads. A write is not interrupted, so that its outcome is known. */
+  /** Whether the call streams or only reads. Writes run to the end, so their outcome is known. */
   boolean isInterruptible() {
     return rpc == null
         || rpc.isServerStreaming()

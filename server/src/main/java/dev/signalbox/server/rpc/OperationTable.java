@@ -58,7 +58,7 @@ public final class OperationTable {
         new Entry<>(method, Suppliers.memoize(() -> declared(method).asOptimistic()), handler));
   }
 
-  /** Adds a handler with many responses. A REST route of it needs its own encoding. */
+  /** Adds a server-streaming handler. A REST route for it needs its own response encoding. */
   public <A, B> void streaming(MethodDescriptor<A, B> method, Handler.Streaming<A, B> handler) {
     add(method, handler);
   }
@@ -83,7 +83,7 @@ public final class OperationTable {
     service.getMethods().forEach(method -> entries.add(entry(method, declare)));
   }
 
-  /** Sets where methods are looked up that the table lacks. */
+  /** Sets the lookup for methods that are not in the table. */
   public void fallback(Function<String, Optional<Entry<?, ?>>> byFullName) {
     fallback = byFullName;
   }
@@ -111,7 +111,6 @@ public final class OperationTable {
     return List.copyOf(entries);
   }
 
-  /** A method that is not among the {@link #entries}. */
   public Optional<Entry<?, ?>> findFallback(String fullMethodName) {
     return fallback.apply(fullMethodName);
   }

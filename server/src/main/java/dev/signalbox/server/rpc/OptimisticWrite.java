@@ -9,10 +9,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * A write that is authorized with this server's settings, without the read barrier. Its command
- * names their version, and the state rejects it if they were not current. If the write fails
- * without an effect, it is authorized and handled again after the barrier. So the client never sees
- * a result of stale settings.
+ * A write that is authorized with this server's possibly stale settings, skipping the read barrier.
+ * Its command carries the settings version, and the state machine rejects an outdated one. A write
+ * that fails without effect is authorized and handled again after the barrier, so clients never see
+ * a result based on stale settings.
  */
 public final class OptimisticWrite {
   /** A handler whose only effect is one command, which it proposes through the guard. */
@@ -22,7 +22,7 @@ public final class OptimisticWrite {
 
   /** Proposes a handler's command. The handler must fail if the command is rejected. */
   public interface Guard {
-    /** For a call that has passed the barrier, or needs none. */
+    /** Proposes unconditionally, for a call that has passed the read barrier or needs none. */
     Guard NONE = Proposals::propose;
 
     CompletionStage<Decision> propose(Proposals proposals, Command command);
@@ -56,7 +56,8 @@ public final class OptimisticWrite {
                 write.mayHaveEffect || isUnavailable(failure)
                     ? CompletableFuture.failedStage(failure)
                     : work.handle(write.confirmed(call), request, Guard.NONE),
-            // The barrier blocks, and the rejection arrives on the thread that applies the log.
+            // Retries on a new thread, because the read barrier must not block the log's apply
+            // thread.
             Thread.ofVirtual().name("write-retry")::start);
   }
 

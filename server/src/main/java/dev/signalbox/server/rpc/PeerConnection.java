@@ -11,7 +11,7 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
-/** A client's TCP connection, with what has been established about it. Thread-safe. */
+/** A client's TCP connection, with cached results of checks on it. Thread-safe. */
 public final class PeerConnection {
   private final InetSocketAddress remote;
   private final InetSocketAddress local;
@@ -42,7 +42,7 @@ public final class PeerConnection {
     return chain().stream().findFirst();
   }
 
-  /** The client's certificate and those that it has sent after it. */
+  /** The certificate chain that the client has sent; empty if there is none. */
   public List<X509Certificate> chain() {
     try {
       return tls == null

@@ -19,8 +19,7 @@ public record Resource(String kind, List<String> names) {
   }
 
   /**
-   * Fills in {@link OperationRule#getResource}.
-   *
+   * Expands a resource template ({@link OperationRule#getResource}) with the request's fields.
    * @param request null if it has not been read
    */
   static Resource of(String template, @Nullable Message request) {
@@ -38,7 +37,10 @@ public record Resource(String kind, List<String> names) {
     return new Resource(parts[0], names);
   }
 
-  /** Adds the values at the first path that is set. Paths through one field are tried per item. */
+  /**
+   * Collects the values of the first field path that is set. Within a repeated field, the paths are
+   * tried separately for each item.
+   */
   private static void collect(Message message, List<String> paths, List<String> names) {
     int before = names.size();
     for (String head : paths.stream().map(path -> path.split("\\.", 2)[0]).distinct().toList()) {

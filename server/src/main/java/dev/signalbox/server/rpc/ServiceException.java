@@ -33,7 +33,7 @@ public final class ServiceException extends RuntimeException implements Coded {
     this.text = Bounds.cut(text, TEXT_CHARS_MAX);
   }
 
-  /** Decodes a message from the state or from another server. */
+  /** Parses an error message with its code, as stored in the state or sent by another server. */
   public static ServiceException of(String message) {
     ErrorCode code = ErrorCode.parse(message).orElse(ErrorCode.SERVER_UNAVAILABLE);
     return new ServiceException(code, code.textOf(message));

@@ -3,13 +3,12 @@ package dev.signalbox.server.rpc;
 import java.time.Duration;
 
 /**
- * The bounds of what one call may ask for.
- *
- * @param requestBytesMax of a call's message or body
- * @param batchMax submissions in one call
- * @param pageBytesMax responses in one fetch
- * @param waitMax of one fetch
- * @param waitingMax fetches that wait at the same time
+ * The limits on API calls.
+ * @param requestBytesMax the size of a request message or body
+ * @param batchMax the number of submissions in one call
+ * @param pageBytesMax the size of one Fetch response
+ * @param waitMax how long one Fetch may wait
+ * @param waitingMax the number of concurrently waiting Fetch calls
  * @param fakeTasks whether tasks with scripted outcomes are accepted
  */
 public record ServiceLimits(

@@ -20,14 +20,14 @@ public final class SqlFlowJobIds {
     this.key = clusterKey.clone();
   }
 
-  /** A caller without a token gets the plain run token. */
+  /** Creates the job id. For a caller without an API token, it is just the run token. */
   public String issue(String runToken, Caller submitter) {
     return submitter.tokenId().isEmpty()
         ? runToken
         : signed(runToken + SEPARATOR + submitter.tokenId());
   }
 
-  /** Whether the job id claims to stand for a token. */
+  /** Whether the job id has the signed format. Does not verify the signature. */
   public static boolean isSigned(String jobId) {
     return jobId.indexOf(SEPARATOR) >= 0;
   }

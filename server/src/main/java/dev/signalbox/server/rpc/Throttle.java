@@ -4,12 +4,11 @@ package dev.signalbox.server.rpc;
 public interface Throttle {
   Throttle NONE = new Throttle() {};
 
-  /** The caller has been identified. */
+  /** Called after the caller has been identified. */
   default void admit(Dispatcher.Call call) {}
 
-  /** The credentials are unknown here, and checking them would take a call to the leader. */
+  /** Called before asking the leader about credentials that this server does not know. */
   default void beforeLookup(Dispatcher.Call call) {}
 
-  /** The credentials were rejected. */
   default void authenticationFailed(Dispatcher.Call call, ServiceException cause) {}
 }

@@ -97,9 +97,7 @@ public final class Security {
     context.ticker().every(ROUND_MS, audit::startIfEnabled);
   }
 
-  /**
-   * Records what runs execute, and which secrets they get. Must precede the opening of the ports.
-   */
+  /** Audits the code that runs execute and the secrets they get. Call it before the ports open. */
   public void observe(Services services) {
     var runs = new RunEntries(audit);
     services.submits().observe(runs);
@@ -107,7 +105,7 @@ public final class Security {
     cluster.replica().workers().observe(runs::handedOver);
   }
 
-  /** Records a change that no call has made. */
+  /** Adds an audit entry for a change that did not come from an API call. */
   public void audit(AuditEntry.Builder entry) {
     audit.add(entry);
   }
@@ -150,9 +148,12 @@ public ServerKeys keys() {
     audit.register(table);
   }
 
-  /** Runs during the replay too, because the cluster may have been secured in the meantime. */
+  /**
+   * Starts the periodic security tasks. They also run during the log replay, because authentication
+   * may have been enabled while this server was down.
+   */
   public void start(Dispatcher dispatcher) {
-    // Ending lapsed calls must not wait for another server, so there are two threads.
+    // Two threads, so that aborting calls with expired credentials never waits for another server.
     Ticker own = context.newTicker("security");
     Ticker registration = context.newTicker("registration");
     own.every(ROUND_MS, rounds::follow);

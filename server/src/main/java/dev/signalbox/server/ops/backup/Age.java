@@ -34,8 +34,8 @@ final class Age {
   private Age() {}
 
   /**
-   * Throws unless all are public keys. The message never quotes one, because it may be a private
-   * key.
+   * Throws unless all recipients are public keys. The message never quotes a recipient, because it
+   * may be a private key.
    */
   static void check(List<String> recipients) {
     if (recipients.size() > RECIPIENTS_MAX) {
@@ -77,7 +77,7 @@ final class Age {
     }
   }
 
-  /** The private keys in a file of age-keygen. */
+  /** Reads the private keys from a file that age-keygen wrote. */
   static List<RecipientStanzaReader> identities(Path file) throws IOException {
     List<RecipientStanzaReader> keys = new ArrayList<>();
     try (InputStream in = Files.newInputStream(file)) {
@@ -103,7 +103,7 @@ final class Age {
     return keys;
   }
 
-  /** Empty if none of the keys fits. */
+  /** Returns empty if none of the keys can decrypt the stream. */
   static Optional<InputStream> decrypting(InputStream in, List<RecipientStanzaReader> keys)
       throws IOException {
     try {

@@ -29,7 +29,7 @@ import java.util.zip.Deflater;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 
-/** The frame around the parts of a backup, as backup.proto describes it. */
+/** Reads and writes the backup file format: header, parts and checksum (see backup.proto). */
 public final class BackupFile {
   private static final String MAGIC = "signalbox-backup ";
   private static final byte[] HEADER = (MAGIC + "1\n").getBytes(StandardCharsets.US_ASCII);
@@ -41,7 +41,6 @@ public final class BackupFile {
     void add(BackupPart part) throws IOException;
   }
 
-  /** Produces the parts of a backup. */
   interface Content {
     void writeTo(Parts parts) throws IOException;
   }
@@ -138,9 +137,8 @@ public final class BackupFile {
   }
 
   /**
-   * Reads all parts. They can be trusted only once this has returned.
-   *
-   * @throws IOException with SB-BACKUP-400 if the backup is missing, damaged, or no backup
+   * Reads all parts. The checksum is verified last, so trust them only after this returns.
+   * @throws IOException with SB-BACKUP-400 if the file is missing, damaged, or not a backup
    */
   void read(Parts parts) throws IOException {
     if (name.equals("-")) {
@@ -231,7 +229,7 @@ public final class BackupFile {
     } catch (CodedIOException e) {
       throw e;
     } catch (IOException | RuntimeException e) {
-      // Protobuf wraps the failures of its input.
+      // Protobuf wraps the exceptions that its input stream throws.
       Exception cause = e.getCause() instanceof BucketException bucket ? bucket : e;
       throw (cause instanceof BucketException || cause instanceof NoSuchFileException)
           ? unreadable(name, cause)
@@ -255,7 +253,8 @@ public final class BackupFile {
   }
 
   /**
-   * What lies between the header and the checksum. A stream has no known size, so this reads ahead.
+   * Streams the bytes between the header and the final checksum. The size is unknown, so it reads
+   * ahead to find the end.
    */
   private static final class Body extends InputStream {
     private final InputStream in;

@@ -252,7 +252,7 @@ public final class BackupSchedule {
         && record(old -> old.taken(Timestamps.toMillis(summary.getTime()), summary.getLocation()));
   }
 
-  /** Returns false if the cluster accepts no change. */
+  /** Updates the replicated backup progress. Returns false if the write fails. */
   private boolean record(UnaryOperator<BackupProgress> change) {
     try {
       store.update(

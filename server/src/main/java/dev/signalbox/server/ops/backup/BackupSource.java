@@ -47,7 +47,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Writes a backup of this server while it keeps working. */
+/** Writes a backup of this server while the server keeps running. */
 public record BackupSource(
     Replica replica,
     ClusterOutput outputs,
@@ -149,8 +149,8 @@ public record BackupSource(
   }
 
   /**
-   * Takes the lock as a SQL program that only reads does: see DatabaseLock in the sql module.
-   * Closing the channel releases the lock, or ends the wait for it.
+   * Takes the database's read lock with the protocol of DatabaseLock in the sql module. Closing the
+   * channel releases the lock, or ends the wait for it.
    */
   private static void acquire(FileChannel lock, Runnable waiting) throws IOException {
     FutureTask<FileLock> acquired =
@@ -189,7 +189,10 @@ public record BackupSource(
     return new Pieces(piece -> parts.add(field.apply(BackupPart.newBuilder(), piece).build()));
   }
 
-  /** Each set of assets is written once, with the first finished run that refers to it. */
+  /**
+   * Attaches the job's files (assets) only to the first finished run that uses them, so that they
+   * are written once.
+   */
   private Run withNewAssets(Run run, Set<String> written) {
     int known = written.size();
     if (run.state().terminal()) {
@@ -199,8 +202,8 @@ public record BackupSource(
   }
 
   /**
-   * Includes every run that ended before the state was copied, and some that ended later. Returns
-   * those with lost output.
+   * Writes every run that ended before the state was copied, and some that ended later. Returns the
+   * runs whose output is lost.
    */
   private List<String> writeRuns(Parts parts, Set<Blob> used, boolean withOutputs)
       throws IOException {

@@ -78,10 +78,9 @@ abstract class BackupStore implements AutoCloseable {
   public void close() {}
 
   /**
-   * The backup that a restore takes.
-   *
-   * @param complete the name of the newest complete one
-   * @param passedOver for each newer one, its name and what it lacks; newest first
+   * The backup that a restore uses.
+   * @param complete the name of the newest complete backup
+   * @param passedOver the name and missing content of each newer backup, newest first
    */
   record Newest(Optional<String> complete, List<String> passedOver) {}
 
@@ -99,7 +98,10 @@ abstract class BackupStore implements AutoCloseable {
     return new Newest(Optional.empty(), passedOver);
   }
 
-  /** An unreadable note must not prevent the restore of another backup. */
+  /**
+   * Describes what an incomplete backup lacks. An unreadable marker file must not prevent the
+   * restore of another backup.
+   */
   private String lack(String name) {
     try (InputStream in = read(name + INCOMPLETE)) {
       String note = new String(in.readNBytes(NOTE_BYTES_MAX), StandardCharsets.UTF_8);
@@ -110,11 +112,10 @@ abstract class BackupStore implements AutoCloseable {
   }
 
   /**
-   * Deletes old backups. Scheduled, manual and incomplete ones are counted separately, so that
-   * neither failures nor a caller with the role backup can displace the good ones.
-   *
+   * Deletes old backups. Scheduled, manual and incomplete backups are counted separately, so that
+   * neither failures nor a caller with the {@code backup} role can displace good backups.
    * @param latest is retained even if the clock has gone back
-   * @throws IOException if one cannot be deleted, after the others have been tried
+   * @throws IOException if a backup cannot be deleted, after the others have been tried
    */
   void prune(int keep, String latest) throws IOException {
     var all = new LinkedHashSet<>(names(PREFIX));

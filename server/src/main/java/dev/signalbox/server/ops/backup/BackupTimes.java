@@ -39,7 +39,7 @@ public record BackupTimes(BackupPlan plan, BackupProgress progress, long nowMs) 
         : Math.min(after(triedMs), triedMs + Math.max(RETRY_MS_MIN, triedMs - owedMs));
   }
 
-  /** A time from a clock that was far ahead must not stop the schedule. */
+  /** Ignores a timestamp far in the future, so that a wrong clock cannot stop the schedule. */
   private long credible(long timeMs) {
     return timeMs > nowMs + CLOCK_SKEW_MS ? 0 : timeMs;
   }

@@ -44,8 +44,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Downloads and stores backups. The server that has the default databases writes them; others
- * relay.
+ * Downloads and stores backups. The server that hosts the default SQL databases writes each backup;
+ * other servers forward requests to it.
  */
 public final class Backups {
   private static final Logger LOG = LoggerFactory.getLogger(Backups.class);
@@ -196,7 +196,7 @@ public final class Backups {
     return done;
   }
 
-  /** Without the databases' server, an incomplete backup is better than none. */
+  /** Stores an incomplete backup if the server with the default databases is unavailable. */
   private BackupSummary storeConfigured(StoreBackupRequest request) {
     try {
       return holder.call(

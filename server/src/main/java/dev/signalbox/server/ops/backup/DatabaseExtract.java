@@ -8,7 +8,7 @@ import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Takes one database out of a backup, as the frames that {@code UploadDatabase} expects. */
+/** Extracts one database from a backup, in the stream format of {@code UploadDatabase}. */
 public final class DatabaseExtract {
   private final String namespace;
   private final DatabaseFrame.Receiver out;

@@ -15,7 +15,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Finds and calls the server that has the default databases. */
+/** Finds and calls the server that hosts the default SQL databases. */
 record DatabaseHolder(Replica replica, OtherServers others) {
   /** The server with the default databases is unavailable. The message is for users. */
   static final class UnavailableException extends Exception {

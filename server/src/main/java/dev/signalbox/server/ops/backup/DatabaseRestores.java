@@ -24,7 +24,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Receives one database at a time, and puts it in the place of a default database. */
+/** Replaces a default database with an uploaded one. Accepts one upload at a time. */
 final class DatabaseRestores {
   private static final Logger LOG = LoggerFactory.getLogger(DatabaseRestores.class);
 

@@ -30,9 +30,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Adds the databases of the namespaces with their own OS users to one backup. One that may exist
- * and was not copied becomes a failure in the summary, so that no team can prevent the backup of
- * the others.
+ * Backs up the databases of namespaces that have their own OS users. A database that may exist but
+ * was not copied is only reported in the summary, so that one namespace cannot prevent the backup
+ * of the others.
  */
 record NamespaceDatabases(
     DefaultDatabases databases, AuthState auth, BackupSummary.Builder summary) {
@@ -134,7 +134,7 @@ record NamespaceDatabases(
   }
 
   /**
-   * Copies one database into the backup. Closing it blocks further frames from a timed-out reader,
+   * Copies one database into the backup. Closing it blocks further data from a timed-out reader,
    * and throws if writing the backup failed.
    */
   private static final class Copy implements DatabaseFrame.Receiver, Closeable {

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.io.OutputStream;
 
-/** Cuts a stream into pieces of a bounded size. Closing it passes on the last one. */
+/** Splits a stream into chunks of a bounded size. Closing it emits the last chunk. */
 final class Pieces extends OutputStream {
   private static final int BYTES_MAX = 256 * 1024;
 

@@ -31,7 +31,7 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the history, outputs, databases and audit log of a backup into their empty places. */
+/** Restores a backup's history, outputs, databases and audit log into empty stores. */
 public final class Unpacking {
   private static final int BATCH_BYTES_MAX = 4 << 20;
 
@@ -89,7 +89,10 @@ public final class Unpacking {
     return new Unpacked(key, secretKeys, state(), hasOutputs, auditEntries, summary.build());
   }
 
-  /** A backup has no output of running attempts. It must not look as if they printed nothing. */
+  /**
+   * Writes a notice as the output of running attempts. A backup lacks their output, and they must
+   * not appear to have printed nothing.
+   */
   private void explainRunningAttempts(Run run) throws IOException {
     for (int task = 0; task < run.tasks().size(); task++) {
       Optional<Attempt> live = run.task(task).live();

@@ -43,7 +43,8 @@ final class CapacityChecks {
   }
 
   /**
-   * Process monitoring is the normal case on a laptop, so it warns only where quotas rely on it.
+   * Reports how workers enforce resource limits. Enforcement by process monitoring is normal on a
+   * laptop, so it causes a warning only if quotas rely on it.
    */
   private static Check enforcement(State state, ClusterInfo cluster) {
     Map<String, List<String>> workers = new TreeMap<>();

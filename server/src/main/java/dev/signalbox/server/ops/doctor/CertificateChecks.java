@@ -101,7 +101,7 @@ final class CertificateChecks {
         "Run signalbox auth ca renew (docs/operations/certificates.md). An expired CA issues no certificates, and most clients reject it.");
   }
 
-  /** Finds trust that should have been withdrawn: from former servers, and from former CAs. */
+  /** Finds former servers and former CAs that are still trusted. */
   static List<Check> leftovers(AuthState auth, List<String> members) {
     List<Check> checks = new ArrayList<>();
     List<String> former =
@@ -159,7 +159,7 @@ final class CertificateChecks {
     return new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
   }
 
-  /** When something is valid, and how long before its end it deserves a warning. */
+  /** A validity period. Warnings start {@code notice} before its end. */
   record Period(Instant from, Instant until, Duration notice) {}
 
   private static Period period(X509Certificate certificate, Duration notice) {
@@ -172,7 +172,10 @@ final class CertificateChecks {
         certificate.getNotBefore().toInstant(), certificate.getNotAfter().toInstant());
   }
 
-  /** Automatic renewal, ours and ACME's, happens when a third of the lifetime is left. */
+  /**
+   * How long before expiry to warn. Automatic renewal, ours and ACME's, comes earlier: when a third
+   * of the lifetime is left.
+   */
   static Duration notice(Duration lifetime) {
     Duration quarter = lifetime.dividedBy(4);
     return quarter.compareTo(NOTICE) < 0 ? quarter : NOTICE;
@@ -203,7 +206,10 @@ final class CertificateChecks {
     return hosts;
   }
 
-  /** One match is enough: the other names may belong to a proxy, or be for servers only. */
+  /**
+   * Checks that the certificate covers a configured host. One match is enough: the other hosts may
+   * belong to a proxy, or be used only between servers.
+   */
   static Optional<Check> coverage(List<String> names, List<String> hosts) {
     if (names.isEmpty()) {
       return Optional.of(
@@ -247,7 +253,7 @@ final class CertificateChecks {
           .filter(name -> name.getFirst().equals(DNS_NAME) || name.getFirst().equals(IP_ADDRESS))
           .map(name -> String.valueOf(name.get(1)).replace("0:0:0:0:0:0:0:1", "::1"))
           .distinct()
-          // A long list is shortened, so the names that users choose come first.
+          // Host names come before IP addresses and localhost, because a long list is truncated.
           .sorted(Comparator.comparing(name -> name.matches("[0-9.]+|.*:.*|localhost")))
           .toList();
     } catch (GeneralSecurityException e) {

@@ -64,7 +64,7 @@ record DataSourceChecks(ServerConfig config, boolean inServer) {
     return List.copyOf(checks.values());
   }
 
-  /** Opening a database file would create or lock it. */
+  /** Checks an embedded database without opening it, which would create or lock its file. */
   static Check embedded(String name, String url) {
     if (!Datasource.isFile(url)) {
       return Checks.ok(NAME, name + " is in memory");
@@ -133,7 +133,7 @@ record DataSourceChecks(ServerConfig config, boolean inServer) {
     Process child = startChild();
     CompletableFuture<Void> limit =
         CompletableFuture.runAsync(
-            // Unlike the Process, its handle leaves the output readable.
+            // Unlike Process.destroyForcibly, killing via the handle leaves stdout readable.
             () -> child.toHandle().destroyForcibly(),
             CompletableFuture.delayedExecutor(
                 probes.remaining().toMillis(), TimeUnit.MILLISECONDS));
@@ -162,7 +162,7 @@ record DataSourceChecks(ServerConfig config, boolean inServer) {
         in.write(new SqlHandover(source.getKey(), "", source.getValue(), true, false).toBytes());
       }
     } catch (IOException ended) {
-      // The data sources get no result, which is reported for each.
+      // The SQL process has exited. Each data source is then reported as having no result.
     }
   }
 

@@ -59,7 +59,7 @@ final class DirectoryChecks {
     };
   }
 
-  /** The directory itself, or else the one in which it would be created. */
+  /** The path itself if it exists, or else its nearest existing ancestor. */
   static Path nearest(Path path) {
     Path at = path;
     while (!Files.exists(at) && at.getParent() != null) {
@@ -68,7 +68,7 @@ final class DirectoryChecks {
     return at;
   }
 
-  /** The user that a server on this directory must run as, if that is settled. */
+  /** The OS user that a server on this directory must run as; empty if there is no directory. */
   static Optional<String> user(Path path) throws IOException {
     Path lock = path.resolve("server.lock");
     if (Files.exists(lock)) {
@@ -140,7 +140,7 @@ final class DirectoryChecks {
     return checks;
   }
 
-  /** Without another machine to ask, only a clock that went back can be seen. */
+  /** Warns if the clock is behind the last start. Other clock errors cannot be seen locally. */
   static Optional<Check> clock(Instant lastStart, Instant now) {
     return now.plus(CLOCK_TOLERANCE).isBefore(lastStart)
         ? Optional.of(
@@ -237,8 +237,8 @@ final class DirectoryChecks {
   }
 
   /**
-   * The pid of the process that holds the directory; 0 if it is not known. Never call this in that
-   * process: closing the file would release its lock.
+   * The pid of the process that has locked the directory: empty if unlocked, 0 if unknown. Never
+   * call this in that process: closing the file would release its lock.
    */
   static Optional<Long> holder(Path path) throws IOException {
     try (FileChannel file = FileChannel.open(path.resolve("server.lock"))) {

@@ -14,7 +14,6 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.UUID;
 
-/** Checks the disk of a directory. */
 final class DiskChecks {
   private static final long HEADROOM_BYTES = 1L << 30;
   private static final long INODES_MIN = 100;
@@ -39,7 +38,7 @@ final class DiskChecks {
     probes.start("fsync", DISK_ADVICE, () -> List.of(write(directory)));
   }
 
-  /** As in DiskGate, a small disk needs no more than a tenth of its size. */
+  /** Checks free space. As in DiskGate, the required amount is capped at 10% of the disk. */
   static Check space(Path directory, long freeBytes, long totalBytes, long freeMinBytes) {
     long neededBytes = Math.min(freeMinBytes, totalBytes / 10);
     String summary =

@@ -41,7 +41,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/** Checks a running server, and collects the checks of the others. It needs no leader. */
+/** Runs health checks on this server, and collects the other servers' results. Needs no leader. */
 public record DoctorService(Self self, Archiver archiver, Cluster cluster) {
   /** Extra time to wait for another server, so that it can report its own timed-out checks. */
   private static final Duration COLLECT_MARGIN = Duration.ofSeconds(3);
@@ -194,7 +194,7 @@ public record DoctorService(Self self, Archiver archiver, Cluster cluster) {
     ServerConfig config = self.config();
     AuthState auth = cluster.replica().state().auth();
     Optional<X509Certificate> issued = Optional.ofNullable(self.tls().certificates().get("node"));
-    // Without a leader a restarted server may not have replayed its log.
+    // Also checks the TLS directory: without a leader, the log may not have been replayed.
     boolean enforced = auth.enforced() || new TlsDirectory(config.dataDir()).enforced();
     List<Check> checks = new ArrayList<>();
     checks.add(

@@ -132,10 +132,10 @@ public final class MachineCheck {
   }
 
   /**
-   * These checks load drivers and run credential programs that the directory's user may control.
-   * Root must not run those, and would not find out what that user can reach.
-   *
-   * @return what was not checked
+   * Starts the checks that must run as the data directory's owner. They load drivers and run
+   * credential programs that this user may control, so root must not run them. Root's access would
+   * also differ from the user's.
+   * @return a notice if the checks were skipped
    */
   private Optional<Check> startAsOwner() throws IOException {
     String self = Processes.ownUser();
@@ -205,7 +205,7 @@ public final class MachineCheck {
         || config.listen().tls().bootstrap().isPresent();
   }
 
-  /** The files and the token that a node needs to form or join a secured cluster. */
+  /** Checks the files and token that a server or worker needs to form or join a secured cluster. */
   private List<Check> joinCredentials() {
     Optional<BootstrapDirectory> bootstrap = config.listen().tls().bootstrap();
     boolean joins = isNew() && startsSecured() && !config.cluster().join().isEmpty();

@@ -115,7 +115,7 @@ final class PolicyChecks {
         : checks;
   }
 
-  /** The engines of the policy that the worker has. */
+  /** The execution engines that the policy allows and the worker supports. */
   private static List<String> engines(NamespacePolicy policy, WorkerSlots worker) {
     return PolicyCheck.ENGINES.stream()
         .filter(engine -> PolicyCheck.allows(policy.engines(), engine))

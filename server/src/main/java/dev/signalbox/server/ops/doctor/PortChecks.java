@@ -26,15 +26,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** Checks the addresses of a server that does not run. */
+/** Checks the configured addresses while the server is stopped. */
 final class PortChecks {
   private PortChecks() {}
 
   /**
-   * Tries to listen.
-   *
-   * @param holder the process that has the data directory, which may also have its ports
-   * @param severity of a port that cannot be used
+   * Checks that the address can be bound.
+   * @param holder the pid that has locked the data directory, and may be using the port
+   * @param severity the status to report if the port cannot be used
    */
   static Check listen(String key, Address address, Optional<Long> holder, Check.Status severity) {
     if (address.port() == 0 && address.isLoopback()) {
@@ -164,7 +163,7 @@ final class PortChecks {
     }
   }
 
-  /** One missing server is a warning, but a node that reaches none cannot do anything. */
+  /** Turns join warnings into failures if no server is reachable, since nothing can work then. */
   static List<Check> withoutAnyPeer(List<Check> checks) {
     boolean none =
         checks.stream()

@@ -37,7 +37,7 @@ final class Processes {
         .orElseThrow(() -> new IOException("cannot read the limits of pid " + pid));
   }
 
-  /** A process that listens on a TCP port. Only root can see those of other users. */
+  /** Finds the pid that listens on a TCP port. Only root can see other users' processes. */
   static Optional<Long> listener(int port) {
     Set<String> sockets = new TreeSet<>();
     String suffix = String.format(Locale.ROOT, ":%04X", port);

@@ -137,7 +137,6 @@ final class StateChecks {
     return token.expiresMs() > 0 && token.expiresMs() - nowMs < noticeMs;
   }
 
-  /** Checks the worker certificate that expires first. */
   static Optional<Check> workerCertificates(
       List<NodeIdentity> nodes, Duration lifetime, Instant now) {
     return nodes.stream()

@@ -3,7 +3,6 @@ package dev.signalbox.server.ops.metrics;
 import dev.signalbox.server.platform.metrics.Scrape;
 import dev.signalbox.server.service.alert.AlertCounts;
 
-/** The metrics of alert delivery. */
 public final class AlertMetrics {
   private AlertMetrics() {}
 

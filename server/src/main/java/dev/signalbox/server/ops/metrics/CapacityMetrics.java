@@ -13,7 +13,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 
-/** The state budget, and the resources of workers and namespaces. */
+/** Metrics for the replicated state's size budget, and for worker and namespace resources. */
 final class CapacityMetrics {
   private static final String NAMESPACE = "namespace_name";
   private static final String RESOURCE = "resource";

@@ -93,7 +93,7 @@ public final class DiskMetrics {
             return FileVisitResult.CONTINUE;
           }
 
-          // Files come and go meanwhile, and tasks may make theirs unreadable.
+          // Skips files that were deleted during the walk, or that a task made unreadable.
           @Override
           public FileVisitResult visitFileFailed(Path file, IOException failure) {
             return FileVisitResult.CONTINUE;

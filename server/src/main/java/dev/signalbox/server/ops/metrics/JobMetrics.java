@@ -29,7 +29,7 @@ record JobMetrics(StateMetrics.Reader replica, long nowMs) {
    */
   private record Job(
       String name, JobResult result, boolean scheduled, long overdueMs, long unsuccessfulMs) {
-    /** If not all jobs fit, those that could need an alert come first. */
+    /** Sort key for when the series limit omits jobs: jobs that could need an alert come first. */
     int rank() {
       boolean troubled =
           result.failures() > 0 || overdueMs > OVERDUE_MS || unsuccessfulMs > UNSUCCESSFUL_MS;
@@ -85,7 +85,7 @@ record JobMetrics(StateMetrics.Reader replica, long nowMs) {
         scrape.gauges(
             "signalbox_schedule_overdue_seconds", "How long a job's next run has been due, or 0.");
     for (Job job : jobs) {
-      // Prometheus uses the label "job" for the scrape's configuration.
+      // Uses job_name, because Prometheus reserves the label "job" for the scrape target.
       String[] labels = {"job_name", job.name()};
       if (job.result().succeededMs() > 0) {
         success.add(job.result().succeededMs() / 1e3, labels);
@@ -98,7 +98,7 @@ record JobMetrics(StateMetrics.Reader replica, long nowMs) {
     }
   }
 
-  /** Reads the plans in pages, so that the log is applied in between. */
+  /** Reads the schedules in pages, so that Raft entries can be applied between pages. */
   private Map<String, Long> overdueMs() {
     Map<String, Long> overdue = new HashMap<>();
     List<Plan> page = plansAfter("");

@@ -146,7 +146,10 @@ public final class StateMetrics {
     scrape.omitted("pool", all.size() - shown.size());
   }
 
-  /** Needs no lock. The runs come oldest first, so the search ends once each queue is found. */
+  /**
+   * Finds each queue's oldest waiting run, without a lock. Runs are ordered oldest first, so the
+   * search can end early.
+   */
   private static Map<String, Long> oldestWaitingMs(State state, long queuesWithWaiting) {
     Map<String, Long> oldest = new HashMap<>();
     for (Run run : state.runs().values()) {

@@ -13,7 +13,7 @@ final class UsageMetrics {
   private static final int JOBS_MAX = 10_000;
   private static final int SERIES_PER_JOB = 2;
 
-  /** By registered job, the total CPU time and the latest peak. The most recent job is last. */
+  /** Each registered job's total CPU time and latest peak memory. The most recent job is last. */
   private final SequencedMap<String, Usage> byJob = new LinkedHashMap<>();
 
   private long cpuMs;

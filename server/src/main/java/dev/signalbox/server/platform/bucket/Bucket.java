@@ -22,7 +22,6 @@ public interface Bucket extends AutoCloseable {
     return Extensions.require(BucketExtension.class).connect(config, url);
   }
 
-  /** A stored object. */
   record Item(String key, long bytes, long modifiedMs) {}
 
   /** Writes the content of an object. It may close the stream. */
@@ -32,10 +31,9 @@ public interface Bucket extends AutoCloseable {
   }
 
   /**
-   * Creates or replaces an object of up to 625 GiB, with one part in memory at a time. Nothing is
-   * stored if {@code content} throws.
-   *
-   * @param bytesMax a bound of the size. A low one allows small parts
+   * Creates or replaces an object of up to 625 GiB, with one upload part in memory at a time.
+   * Nothing is stored if {@code content} throws.
+   * @param bytesMax an upper bound on the size; a lower value allows smaller parts
    * @return the object's size
    */
   long put(String key, long bytesMax, Content content) throws IOException;

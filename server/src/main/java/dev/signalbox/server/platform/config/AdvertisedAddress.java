@@ -20,7 +20,7 @@ public final class AdvertisedAddress {
     }
     return join.stream()
         .filter(entry -> entry.port() == listen.port() && !entry.isWildcard())
-        // Debian resolves the machine's own name to a loopback address, so only the text counts.
+        // Excludes loopback by text, since Debian also resolves the host's own name to loopback.
         .filter(entry -> !entry.host().matches("localhost|127[0-9.]+|[0:]+1"))
         .filter(AdvertisedAddress::isThisMachine)
         .findFirst();

@@ -4,10 +4,9 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Where the output and artifacts of finished runs move to.
- *
- * @param url empty if they stay on the servers
- * @param after how long after its end a run moves
+ * The bucket that archives the output and artifacts of finished runs.
+ * @param url empty if archiving is off
+ * @param after the delay between a run's end and its archiving
  */
 public record ArchiveConfig(Optional<BucketUrl> url, Duration after) {
   static ArchiveConfig from(Settings settings, S3Config s3) {

@@ -14,8 +14,8 @@ public record BucketUrl(String bucket, String path) {
 
   /**
    * Parses a URL.
-   *
-   * @throws IllegalArgumentException with a message that follows the quoted text
+   * @throws IllegalArgumentException if it is invalid; the caller prefixes the message with the
+   * text
    */
   public static BucketUrl parse(String text) {
     Matcher parts = FORM.matcher(text.endsWith("/") ? text.substring(0, text.length() - 1) : text);
@@ -27,7 +27,6 @@ public record BucketUrl(String bucket, String path) {
     return new BucketUrl(parts.group(1), parts.group(2) == null ? "" : parts.group(2));
   }
 
-  /** The path's last part. */
   public String name() {
     return path.substring(path.lastIndexOf('/') + 1);
   }

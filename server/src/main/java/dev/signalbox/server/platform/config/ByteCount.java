@@ -3,11 +3,7 @@ package dev.signalbox.server.platform.config;
 import dev.signalbox.core.text.ByteSizes;
 import java.util.Locale;
 
-/**
- * A number of bytes.
- *
- * @param value 0 or more
- */
+/** A non-negative number of bytes. */
 public record ByteCount(long value) {
   private static final String[] UNITS = {"B", "KiB", "MiB", "GiB", "TiB"};
 

@@ -217,7 +217,7 @@ public final class ConfigLoader {
       return ANY_PORT;
     }
     int port = Integer.parseInt(last.getLast().substring(last.getLast().indexOf(':') + 1));
-    // Any other port was configured for a regular server, which may need it again.
+    // Reuses only ephemeral ports. Others were configured for a server that may need them again.
     return port >= EPHEMERAL_PORT_MIN && port <= EPHEMERAL_PORT_MAX
         ? last.getLast() + "+"
         : ANY_PORT;

@@ -2,7 +2,6 @@ package dev.signalbox.server.platform.config;
 
 import java.util.List;
 
-/** The result of loading the configuration. */
 public sealed interface ConfigResult {
   /**
    * The log format. It is available even if other settings are invalid, so that their errors use

@@ -29,7 +29,7 @@ public record DataSourceConfig(String url, String user, String password) {
     return withDialect(text, "");
   }
 
-  /** The URL carries the dialect, so that it reaches every place where the URL is used. */
+  /** Embeds the SQL dialect in the URL, so that all code with the URL also has the dialect. */
   static String withDialect(String url, String dialect) {
     String result = DialectOption.set(url, dialect);
     Optional<String> problem = Dialect.optionProblem(result);

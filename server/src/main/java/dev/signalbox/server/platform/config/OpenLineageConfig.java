@@ -1,10 +1,10 @@
 package dev.signalbox.server.platform.config;
 
 /**
- * Where lineage events go: see docs/guides/openlineage.md.
- *
- * @param url of the endpoint, or its location; {@code none} or {@code off} without one
- * @param apiKey the location of a bearer token; may be empty
+ * The OpenLineage settings: see docs/guides/openlineage.md.
+ * @param url the endpoint, an {@code env:} or {@code file:} reference to it, {@code none} or {@code
+ * off}
+ * @param apiKey such a reference to a bearer token; may be empty
  */
 public record OpenLineageConfig(String url, String apiKey, String namespace) {
   private static final String NONE = "none";
@@ -24,7 +24,6 @@ public record OpenLineageConfig(String url, String apiKey, String namespace) {
     return !url.equals(NONE) && !isOff();
   }
 
-  /** Whether OpenLineage is turned off explicitly. */
   public boolean isOff() {
     return url.equals(OFF);
   }

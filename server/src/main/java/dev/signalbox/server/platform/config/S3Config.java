@@ -10,13 +10,12 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * How to reach an S3-compatible service: see docs/operations/object-storage.md. Credentials are
- * locations, {@code env:NAME} or {@code file:/PATH}.
- *
+ * The settings for an S3-compatible service: see docs/operations/object-storage.md. Credentials are
+ * references: {@code env:NAME} or {@code file:/PATH}.
  * @param sessionToken empty for permanent credentials
  * @param caFile the certificates to trust instead of the JVM's
  * @param pathStyle whether the bucket is in the path of requests instead of the host name
- * @param awsChain whether the AWS SDK finds the credentials, in place of those named here
+ * @param awsChain whether to use the AWS SDK's default credential chain instead
  */
 public record S3Config(
     Optional<URI> endpoint,

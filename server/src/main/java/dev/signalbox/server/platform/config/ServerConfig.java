@@ -397,7 +397,7 @@ public record ServerConfig(
     }
   }
 
-  /** Attempts mostly wait for something else, so there are more slots than processors. */
+  /** Attempts mostly wait rather than compute, so there are more slots than processors. */
   private static int slots(String text) {
     return text.equals("auto")
         ? Math.max(8, 8 * Runtime.getRuntime().availableProcessors())

@@ -28,10 +28,9 @@ final class Settings {
   private static final int SHOWN_CHARS_MAX = 80;
 
   /**
-   * A key as it was given.
-   *
-   * @param values one, or the items of a list, or none for an empty section
-   * @param where file:line:column, or the option
+   * One setting as the user wrote it.
+   * @param values a single value, the items of a list, or nothing for an empty section
+   * @param where file:line:column, or the command-line option
    */
   record Given(String key, List<String> values, boolean list, String where) {}
 
@@ -174,7 +173,7 @@ final class Settings {
     return keys;
   }
 
-  /** Every key with its default, as text; empty for the keys with NAME. */
+  /** Every key with its default as text. Keys with a NAME placeholder have an empty default. */
   SortedMap<String, String> defaults() {
     return defaults;
   }

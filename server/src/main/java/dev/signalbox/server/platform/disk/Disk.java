@@ -18,7 +18,7 @@ import java.util.zip.CRC32;
 public final class Disk {
   private Disk() {}
 
-  /** Makes a file's content durable, or the names in a directory. */
+  /** Calls fsync on a file or directory. */
   public static void sync(Path path) throws IOException {
     try (FileChannel channel = FileChannel.open(path)) {
       channel.force(true);

@@ -33,7 +33,7 @@ public interface ReadableFile extends Closeable {
     return read(offset, Math.clamp(size() - offset, 0, bytesMax));
   }
 
-  /** Returns the number of bytes. */
+  /** Returns the number of bytes copied. */
   default long copyTo(OutputStream out) throws IOException {
     long offset = 0;
     for (byte[] data = readAtMost(0, 1 << 20);

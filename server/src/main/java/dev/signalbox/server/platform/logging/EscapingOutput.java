@@ -15,7 +15,7 @@ import java.util.HexFormat;
  * and log lines quote what users sent, and an operator reads them in a terminal.
  */
 public final class EscapingOutput extends FilterOutputStream {
-  /** The first byte of the controls U+0080 to U+009F. */
+  /** The first UTF-8 byte of the control characters U+0080 to U+009F. */
   private static final int LEAD = 0xc2;
 
   private boolean afterLead;

@@ -17,7 +17,7 @@ final class JournalLayout extends LayoutBase<ILoggingEvent> {
     this.lines = lines;
   }
 
-  /** A process can inherit the variable without the stream, so the inode must match too. */
+  /** Compares stderr's inode too, because JOURNAL_STREAM can be inherited without the stream. */
   static boolean standardErrorIsJournal() {
     String stream = System.getenv("JOURNAL_STREAM");
     if (stream == null) {

@@ -37,7 +37,7 @@ final class JsonLayout extends LayoutBase<ILoggingEvent> {
     return line.toString();
   }
 
-  /** Also escapes what JSON allows but a terminal executes, or a reader takes for a line break. */
+  /** Also escapes characters that JSON allows, but that control a terminal or break a line. */
   private static String quoted(String text) {
     StringBuilder out = new StringBuilder("\"");
     for (int i = 0; i < text.length(); i++) {

@@ -5,7 +5,7 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
 
-/** Passes on each line of UTF-8 text that is not blank. A very long line arrives in pieces. */
+/** Passes each non-blank line of UTF-8 text to a consumer. Very long lines are split. */
 final class LineOutput extends OutputStream {
   static final int LINE_BYTES_MAX = 16 * 1024;
 

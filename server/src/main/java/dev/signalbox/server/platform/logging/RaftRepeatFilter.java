@@ -20,7 +20,7 @@ final class RaftRepeatFilter extends Filter<ILoggingEvent> {
   /** Beyond this, the oldest message is forgotten and may be logged again early. */
   private static final int MESSAGES_MAX = 256;
 
-  /** Transfer ids and numbers, but not the digits in a member's id. */
+  /** Matches UUIDs and numbers, but not the digits inside a member's id. */
   private static final Pattern VARYING = Pattern.compile("[0-9a-f-]{36}|(?<![\\p{Alnum}])\\d+");
 
   private final LongSupplier nanoClock;

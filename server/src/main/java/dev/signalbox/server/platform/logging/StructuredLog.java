@@ -13,8 +13,8 @@ import java.nio.charset.StandardCharsets;
 import org.slf4j.Logger;
 
 /**
- * The log for a program that reads it: JSON, or lines for systemd's journal, or both. Everything
- * else that Java code writes to standard error becomes a log entry too.
+ * Sets up machine-readable logging: JSON, systemd journal format, or both. Everything else that
+ * Java code writes to standard error becomes a log entry too.
  */
 final class StructuredLog {
   static final String APPENDER = "structured";
@@ -33,7 +33,7 @@ final class StructuredLog {
     appender.setContext(context);
     appender.setName(APPENDER);
     appender.setEncoder(encoder);
-    // A PrintStream hides write errors, after which the appender would stop for good.
+    // Uses a PrintStream to swallow write errors, which would stop the appender permanently.
     var standardError = new EscapingOutput(new FileOutputStream(FileDescriptor.err));
     appender.setOutputStream(new PrintStream(standardError));
     appender.addFilter(new RaftRepeatFilter(System::nanoTime));

@@ -7,7 +7,6 @@ import io.prometheus.metrics.instrumentation.jvm.ProcessMetrics;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.util.List;
 
-/** The metrics of the JVM and its process. */
 final class JvmMetrics {
   /**
    * Prefixes of the Prometheus client's metrics to export. Some others pause all threads to find

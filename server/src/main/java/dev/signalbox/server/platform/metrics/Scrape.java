@@ -26,7 +26,7 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** One response of /metrics while its sources fill it. Used by one thread. */
+/** Builds one /metrics response. Not thread-safe. */
 public final class Scrape {
   private static final int OMITTED_KINDS = 8;
   private static final double EXACT_MAX = 0x1p53;
@@ -111,12 +111,12 @@ public final class Scrape {
     metrics.add(() -> metric);
   }
 
-  /** How many more series fit. */
+  /** How many more time series can be added before the limit is reached. */
   public int room() {
     return Math.max(0, seriesMax - series - OMITTED_KINDS);
   }
 
-  /** Reports how many things of a kind have no series because of the limit. */
+  /** Records how many items of a kind, such as jobs, were omitted because of the series limit. */
   public void omitted(String kind, int count) {
     omitted.put(kind, count);
   }
@@ -139,7 +139,10 @@ public final class Scrape {
         .collect(Collectors.joining("\n", "", "\n"));
   }
 
-  /** The client prints 1.0 and 1.2E7. Scripts expect 1 and 12000000, as earlier releases print. */
+  /**
+   * Rewrites the Prometheus client's 1.0 and 1.2E7 as 1 and 12000000, which earlier releases
+   * printed and scripts expect.
+   */
   private static String withWholeNumber(String line) {
     int start = line.lastIndexOf(' ') + 1;
     if (line.startsWith("#") || line.indexOf('.', start) < 0) {

@@ -27,7 +27,7 @@ public final class CpuWait {
     }
   }
 
-  /** The text begins with the nanoseconds spent running, and those spent waiting for a core. */
+  /** Parses schedstat, which starts with the nanoseconds spent running and waiting for a CPU. */
   static boolean isExcessive(String statistics) {
     String[] fields = statistics.strip().split(" ", -1);
     Long runNs = Longs.tryParse(fields[0]);

@@ -19,7 +19,7 @@ public final class FatalErrors {
 
   private FatalErrors() {}
 
-  /** To be called by the main thread, any failure of which stops the process. */
+  /** Installs the handlers. Call it on the main thread; any failure there stops the process. */
   public static void install(SystemdService service) {
     Thread.currentThread().setUncaughtExceptionHandler((thread, e) -> stop(service, thread, e));
     Thread.setDefaultUncaughtExceptionHandler(
@@ -71,7 +71,7 @@ public final class FatalErrors {
             Logging.fatal(reason);
             service.stopping(reason);
           };
-      // The thread must not inherit the WarmUpThreads mark, which would drop its log lines.
+      // Must not inherit the WarmUpThreads thread-local, which would suppress its log lines.
       Thread.ofPlatform().inheritInheritableThreadLocals(false).start(report).join(REPORT_MS_MAX);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -22,7 +22,7 @@ public final class SystemdService {
   /** EX_CONFIG of sysexits.h. The units list it in RestartPreventExitStatus. */
   static final int EXIT_PERMANENT = 78;
 
-  /** Errors that every further start would repeat, until an administrator acts. */
+  /** Errors that a restart cannot fix without an administrator. */
   private static final List<ErrorCode> PERMANENT_ERRORS =
       List.of(
           ErrorCode.UNAUTHENTICATED,
@@ -72,7 +72,7 @@ public final class SystemdService {
     return new SystemdService(false, message -> {});
   }
 
-  /** Begins to report, until the process ends. */
+  /** Starts reporting the status to systemd until the process exits. */
   public static SystemdService start() {
     SystemdService service = new SystemdService(isActive(), SystemdService::send);
     if (service.active) {

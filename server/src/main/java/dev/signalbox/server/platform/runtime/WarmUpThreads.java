@@ -4,8 +4,8 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Marks the threads of throwaway servers, whose log lines and metrics must not appear as the real
- * server's. The mark is per thread because logging and Ratis's metrics are global to the JVM.
+ * Flags the threads of the temporary servers that warm up the JIT, so that their logs and metrics
+ * are ignored. The flag is per thread because logging and Ratis's metrics are global to the JVM.
  */
 public final class WarmUpThreads {
   private static final InheritableThreadLocal<AtomicBoolean> MARK =
@@ -23,7 +23,7 @@ public final class WarmUpThreads {
 
   private WarmUpThreads() {}
 
-  /** Marks this thread, and all threads that it starts, until the work returns. */
+  /** Flags this thread, and all that it starts, as warm-up threads while {@code work} runs. */
   public static void during(Runnable work) {
     AtomicBoolean mark = new AtomicBoolean(true);
     MARK.set(mark);
@@ -35,7 +35,7 @@ public final class WarmUpThreads {
   }
 
   /**
-   * Gives the factory's threads the current thread's mark, regardless of which thread starts them.
+   * Gives the factory's threads the current thread's warm-up flag, whichever thread starts them.
    */
   public static ThreadFactory withCurrentMark(ThreadFactory factory) {
     AtomicBoolean mark = MARK.get();

@@ -32,7 +32,10 @@ public record BootstrapDirectory(Path path) {
   private static final String CA_KEY = "ca.key";
   private static final int SECRET_CHARS_MIN = 32;
 
-  /** A kind of node. The ids of their join tokens are fixed, because no state records them. */
+  /**
+   * Whether a server or a worker joins. The join token ids are constants, because these tokens are
+   * not in the replicated state.
+   */
   public enum Joiner {
     SERVER("server.secret", "0000000001"),
     WORKER("worker.secret", "0000000002");
@@ -90,7 +93,10 @@ public record BootstrapDirectory(Path path) {
     }
   }
 
-  /** Finds the CA in a chain of any order. A worker has no key by which to recognize it. */
+  /**
+   * Finds the CA in an unordered chain: the certificate that issued none of the others. A worker
+   * lacks the CA's private key, so it cannot match by key.
+   */
   private static X509Certificate lowest(List<X509Certificate> chain) {
     return chain.stream()
         .filter(

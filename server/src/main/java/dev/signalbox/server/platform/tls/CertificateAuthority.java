@@ -58,7 +58,7 @@ public record CertificateAuthority(CertifiedKey own, List<X509Certificate> links
 
   private static final Duration LIFETIME = Duration.ofDays(20 * 365);
 
-  /** Certificates are valid from a little earlier, because clocks differ. */
+  /** How far certificates are backdated, to tolerate clock skew. */
   private static final Duration BACKDATED = Duration.ofHours(1);
 
   private static final int SERIAL_BITS = 127;
@@ -136,7 +136,7 @@ public record CertificateAuthority(CertifiedKey own, List<X509Certificate> links
         .collect(Collectors.toCollection(LinkedHashSet::new));
   }
 
-  /** What follows a node's own certificate on connections between nodes. */
+  /** The CA certificates that a server or worker presents after its own within the cluster. */
   public List<X509Certificate> nodeChain() {
     return links.isEmpty() ? List.of(certificate()) : links;
   }
@@ -146,7 +146,8 @@ public record CertificateAuthority(CertifiedKey own, List<X509Certificate> links
   }
 
   /**
-   * Verifies a node's chain, which may be from a former CA, or from a successor that is new here.
+   * Verifies a server's or worker's chain. Its issuer may be a former CA, or a successor that this
+   * server does not know yet.
    */
   public NodeName verify(List<X509Certificate> chain, Instant now) throws CertificateException {
     return NodeName.verify(
@@ -217,7 +218,10 @@ public record CertificateAuthority(CertifiedKey own, List<X509Certificate> links
     return sign(builder, own.signatureAlgorithm(), own.key());
   }
 
-  /** Begins a certificate from this CA, with another's subject, key and key identifier. */
+  /**
+   * Starts building a certificate that this CA issues for the other CA's subject, key and key
+   * identifier.
+   */
   private X509v3CertificateBuilder copyOf(CertificateAuthority other, Instant now)
       throws GeneralSecurityException, IOException {
     return builder(subject(), other.subject(), other.certificate().getPublicKey(), now, LIFETIME)
@@ -277,7 +281,7 @@ public record CertificateAuthority(CertifiedKey own, List<X509Certificate> links
     }
   }
 
-  /** Issues a certificate, valid from now, to a node whose keys are at hand. */
+  /** Issues a certificate, valid from now, and pairs it with the given private key. */
   public CertifiedKey certify(
       NodeName node, KeyPair keys, Collection<String> hosts, Duration lifetime)
       throws GeneralSecurityException {
@@ -301,7 +305,7 @@ public record CertificateAuthority(CertifiedKey own, List<X509Certificate> links
         .getKeyIdentifier();
   }
 
-  /** The hosts that name constraints forbid. One of them would invalidate a whole certificate. */
+  /** The hosts that the CA's name constraints forbid. Any one would invalidate a certificate. */
   public List<String> forbidden(Collection<String> hosts) {
     // Release 0.3.0 accepted CAs that forbid the name that all servers share. Omitting hosts cannot
     // fix those.

@@ -57,7 +57,10 @@ public final class CertificateFiles {
     }
   }
 
-  /** Nodes do not use this certificate among themselves, so its dates must not stop a server. */
+  /**
+   * Invalid dates fail a reload, but are only logged at startup, because traffic within the cluster
+   * does not use this certificate.
+   */
   private void checkDates(X509Certificate own) throws CertificateException {
     try {
       ClusterTrust.checkDates(own, Instant.now());
@@ -69,7 +72,7 @@ public final class CertificateFiles {
     }
   }
 
-  /** Keeps the previous certificate if the files are unusable, as between two replacements. */
+  /** Keeps the previous certificate if the files are unusable, as when only one is replaced yet. */
   public void reload() {
     try {
       load();

@@ -25,7 +25,7 @@ public record CertifiedKey(PrivateKey key, List<X509Certificate> chain) {
     chain = List.copyOf(chain);
   }
 
-  /** Reads PEM texts. A key that does not fit would otherwise fail only in handshakes. */
+  /** Parses PEM texts, and rejects a mismatched key, which would otherwise fail in handshakes. */
   public static CertifiedKey parse(String certificates, String privateKey)
       throws GeneralSecurityException {
     return of(Pem.privateKey(privateKey), Pem.certificates(certificates));
@@ -64,7 +64,6 @@ public record CertifiedKey(PrivateKey key, List<X509Certificate> chain) {
     return certificate.getIssuerX500Principal().equals(issuer.getSubjectX500Principal());
   }
 
-  /** The certificate of the chain that expires first. */
   public X509Certificate firstToExpire() {
     return Collections.min(chain, Comparator.comparing(X509Certificate::getNotAfter));
   }

@@ -71,11 +71,13 @@ final class ChainRules {
     }
   }
 
-  /** The JDK checks none of this for the top of a chain, but OpenSSL and Go do. */
+  /**
+   * Checks a CA's dates and constraints. OpenSSL and Go do so for the root, but the JDK does not.
+   */
   private static void check(X509Certificate ca, int casBelow, Instant now)
       throws CertificateException {
     ClusterTrust.checkDates(ca, now);
-    // An old root has no extensions at all.
+    // An X.509 v1 root has no extensions to check.
     if (ca.getVersion() > 1 && (!isCa(ca) || ca.getBasicConstraints() < casBelow)) {
       throw new CertificateException(
           "its path length or key usage does not allow the CAs below it");

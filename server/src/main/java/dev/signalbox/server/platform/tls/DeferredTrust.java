@@ -12,7 +12,7 @@ import javax.net.ssl.X509TrustManager;
 final class DeferredTrust implements X509TrustManager {
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String authType) {
-    // See the class comment.
+    // Accepts every certificate here; each call verifies it later.
   }
 
   @Override

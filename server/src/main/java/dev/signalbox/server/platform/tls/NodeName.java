@@ -37,7 +37,7 @@ public record NodeName(String id, boolean server) {
     return new NodeName(subject.group(1), subject.group(2).equals("server"));
   }
 
-  /** Servers' ids start with n and workers' with w, so that neither can take the other's. */
+  /** Server ids start with n and worker ids with w, so that the two cannot collide. */
   public boolean isValid() {
     return id.matches((server ? "n" : "w") + "[a-z0-9]{1,31}");
   }

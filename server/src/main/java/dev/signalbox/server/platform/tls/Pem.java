@@ -105,7 +105,7 @@ public final class Pem {
     return "-----BEGIN " + type + "-----\n" + lines + "\n-----END " + type + "-----\n";
   }
 
-  /** A public key as the replicated state has it. */
+  /** Encodes a public key for storage in the replicated state. */
   public static String base64(PublicKey key) {
     return Base64.getEncoder().encodeToString(key.getEncoded());
   }

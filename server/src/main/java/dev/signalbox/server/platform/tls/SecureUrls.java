@@ -13,12 +13,12 @@ public final class SecureUrls {
 
 private SecureUrls() {}
 
-  /** Whether it is a secure URL without a query or a fragment. */
+  /** Whether the URL passes {@link #isSecure} and has no query or fragment. */
   public static boolean isSecureBase(String text) {
     return base(text).filter(SecureUrls::isSecure).isPresent();
   }
 
-  /** Whether credentials may be sent there: with TLS, or within this machine. */
+  /** Whether credentials may be sent to the URI: it must use TLS or a loopback address. */
   public static boolean isSecure(URI uri) {
     String host = uri.getHost();
     if (host == null || uri.getUserInfo() != null || uri.getPort() > PORT_MAX) {

@@ -31,7 +31,9 @@ public final class ServerTls {
   private volatile @Nullable Contexts issued;
   private volatile @Nullable Contexts configured;
 
-  /** Sets the certificate from the cluster's CA. Nodes always get this one. */
+  /**
+   * Sets the certificate from the cluster's CA, which is always presented to servers and workers.
+   */
   public void useIssued(CertifiedKey identity, CertificateAuthority ca)
       throws IOException, GeneralSecurityException {
     forNodes =
@@ -48,7 +50,7 @@ public final class ServerTls {
     certificates.put("ca", ca.own().firstToExpire());
   }
 
-  /** Sets the operator's own certificate, which users' clients get instead. */
+  /** Sets the operator's certificate, which user clients get instead of the cluster-issued one. */
   void useConfigured(CertifiedKey identity) throws IOException, GeneralSecurityException {
     configured = contexts(identity, identity);
     certificates.put("configured", identity.certificate());
@@ -72,7 +74,7 @@ public final class ServerTls {
     return ofCluster ? Optional.ofNullable(forNodes) : forUsers().map(Contexts::grpc);
   }
 
-  /** For a new HTTPS connection. Requires {@link #isOn}. */
+  /** Creates the engine for a new HTTPS connection. Requires {@link #isOn}. */
   public SSLEngine httpEngine() {
     SSLEngine engine = forUsers().orElseThrow().http().createSSLEngine();
     engine.setEnabledProtocols(PROTOCOLS.toArray(String[]::new));

@@ -12,7 +12,7 @@ import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.util.Optional;
 
-/** The {@code tls} directory of a data directory: a node's own key, and what it has of the CA. */
+/** The {@code tls} subdirectory: a server's or worker's own key, and its copy of the CA files. */
 public record TlsDirectory(Path dataDir) {
   private static final String CA = "tls/ca.pem";
   private static final String CA_KEY = "tls/ca.key";
@@ -27,9 +27,7 @@ public record TlsDirectory(Path dataDir) {
    */
   private static final String CA_NEXT = "tls/ca.next";
 
-  /**
-   * Exists once the cluster requires credentials, so that this holds before the log is replayed.
-   */
+  /** A marker file: the cluster requires credentials, even before the Raft log is replayed. */
   private static final String ENFORCED = "tls/enforced";
 
   public boolean enforced() {
@@ -80,7 +78,7 @@ public record TlsDirectory(Path dataDir) {
     write(SERVER_CERTIFICATE, Pem.text(identity.chain()));
   }
 
-  /** A worker's key and certificate, followed by the CA's. */
+  /** A worker's key and certificate, followed by the CA's certificate. */
   public Optional<CertifiedKey> workerIdentity() throws IOException, GeneralSecurityException {
     return identity(CERTIFICATE);
   }

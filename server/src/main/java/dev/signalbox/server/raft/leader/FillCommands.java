@@ -43,7 +43,7 @@ final class FillCommands {
     return current;
   }
 
-  /** From now on only these workers get tasks. They are sorted by id. */
+  /** Restricts task assignment to these workers, which must be sorted by id. */
   void choose(List<WorkerId> chosen) {
     working = chosen;
     if (chosen.size() > LISTED_MAX && state.level().has(Feature.LARGE_CLUSTERS)) {

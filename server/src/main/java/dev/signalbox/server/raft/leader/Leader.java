@@ -65,7 +65,9 @@ public final class Leader {
   private boolean timePasses;
   private boolean findingOffTimes;
 
-  /** Whether the last PassTime command made no progress, for example for lack of capacity. */
+  /**
+   * Whether the last timer command (PassTime) changed nothing, for example for lack of capacity.
+   */
   private boolean madeNoProgress;
 
   private boolean settingClock;
@@ -77,7 +79,7 @@ public final class Leader {
   private final Set<String> finding = new HashSet<>();
 
   /**
-   * Workers whose loss is proposed. A new lease would let them start attempts that are being
+   * Workers that are being declared lost. A new lease would let them start attempts that are being
    * reassigned.
    */
   private final Set<WorkerId> losing = new HashSet<>();
@@ -268,8 +270,8 @@ public final class Leader {
   }
 
   /**
-   * Computes more times for schedules that are running out. The leader does this, because the state
-   * machine must not depend on a cron library.
+   * Computes the next fire times for schedules that have few left. The leader does this, because
+   * the state machine must not depend on a cron library.
    */
   private void findTicks() {
     long nowMs = clock.leader().millis() + clock.leader().aheadMs();
@@ -378,7 +380,7 @@ public final class Leader {
     return leaseLength.granted();
   }
 
-  /** No entry from now on assigns a task to the worker, until it asks for new ones again. */
+  /** Stops assigning tasks to the worker, until it asks for tasks again. */
   public void signOff(WorkerId worker) {
     workerLeases.signOff(worker);
     chooseWorkers(clock.nanos());
@@ -389,7 +391,7 @@ public final class Leader {
     return workerLeases.silentNs(worker, clock.nanos());
   }
 
-  /** May be called by any thread. */
+  /** Renews the run's lease, because its client has polled it. Thread-safe. */
   public void fetched(RunId run) {
     fetchLeases.renew(run, clock.nanos());
   }

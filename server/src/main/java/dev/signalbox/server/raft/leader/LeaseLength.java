@@ -28,7 +28,7 @@ final class LeaseLength {
     return leaseMs == 0 ? configured : Duration.ofMillis(leaseMs);
   }
 
-  /** The lease to grant now. */
+  /** The lease duration to grant: the shorter of the replicated and the configured one. */
   Duration granted() {
     return recorded().compareTo(configured) < 0 ? recorded() : configured;
   }
@@ -38,7 +38,7 @@ final class LeaseLength {
     return nowNs - inheritedEndNs <= 0;
   }
 
-  /** The command that records this leader's setting, if that is due. */
+  /** The command that replicates this leader's lease duration, if that is needed and safe now. */
   Optional<Command> due(long nowNs) {
     boolean due =
         state.readyQueues().policy().leaseMs() != configured.toMillis()

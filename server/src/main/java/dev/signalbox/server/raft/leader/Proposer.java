@@ -52,8 +52,8 @@ public final class Proposer {
       Command command, byte[] bytes, Origin origin, CompletableFuture<Decision> outcome) {}
 
   /**
-   * The commands of one log entry, with their outcomes in order. The closing command that the
-   * leader appends has no outcome.
+   * The commands of one log entry, with their outcomes in order. The task assignment command that
+   * the leader adds last has no outcome.
    */
   public record Batch(List<Command> commands, List<CompletableFuture<Decision>> outcomes) {}
 

@@ -30,7 +30,7 @@ public final class RenewalInterval {
     return within(wanted, Duration.ofMillis(state.readyQueues().policy().leaseMs()));
   }
 
-  /** The interval nearest to the wanted one that is safe with a lease of this length. */
+  /** Clamps the wanted renewal interval to a range that is safe for the lease duration. */
   public static Duration within(Duration wanted, Duration lease) {
     Duration longest = Comparators.min(LONGEST, lease.dividedBy(RENEWALS_PER_LEASE_MIN));
     return Comparators.max(SHORTEST, Comparators.min(wanted, longest));

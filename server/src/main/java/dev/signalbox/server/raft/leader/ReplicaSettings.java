@@ -40,7 +40,6 @@ public record ReplicaSettings(
         new QueueCommand.RegisterWorker(worker, slots), limits, lease, queues, DefaultEngines.NONE);
   }
 
-  /** The id of this server's own worker. */
   public WorkerId workerId() {
     return worker.worker();
   }

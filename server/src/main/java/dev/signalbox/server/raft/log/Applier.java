@@ -10,14 +10,12 @@ import org.jspecify.annotations.Nullable;
  */
 public interface Applier {
   /**
-   * Throws away all state and starts from a snapshot, or empty. Called once before anything else,
-   * and again whenever the log had to be reopened (after a full disk) or a snapshot came from
-   * another member.
-   *
-   * @param snapshotDir what a {@link SnapshotWriter} wrote, with checksums verified, or null for an
-   *     empty state. It may vanish after the call returns: link or copy what is needed longer.
-   * @param index the index of the last entry the snapshot holds, or 0
-   * @throws IOException if the snapshot can't be read; the log then tries the one before it
+   * Discards all state, and starts from a snapshot or empty. Called first, and again when the log
+   * is reopened (after a full disk) or another member sends a snapshot.
+   * @param snapshotDir the verified files of a {@link SnapshotWriter}, or null for an empty state.
+   * It may be deleted after the call: link or copy files that are needed longer.
+   * @param index the index of the snapshot's last entry, or 0
+   * @throws IOException if the snapshot can't be read; the log then tries the previous one
    */
   void restore(@Nullable Path snapshotDir, long index) throws IOException;
 
@@ -32,8 +30,8 @@ public interface Applier {
   boolean apply(long index, byte[] entry, @Nullable Object local);
 
   /**
-   * Takes a cheap copy of the state as of the index, which is the last applied one or later if the
-   * entries between were the log's own. Applying waits for this call, but not for the writer.
+   * Takes a cheap copy of the state at the index. Only Raft-internal entries lie between the last
+   * applied entry and that index. This call blocks applying; the returned writer does not.
    */
   SnapshotWriter snapshot(long index);
 

@@ -45,12 +45,12 @@ public interface Group {
 
   Members members();
 
-  /** As {@link #members()}, with the addresses that the log has. */
+  /** Like {@link #members()}, but ignores the addresses set by {@link #relocate}. */
   default Members stored() {
     return members();
   }
 
-  /** Uses this address for a member until the log has another one. */
+  /** Overrides a member's address until the Raft configuration has a new one. */
   default void relocate(Member member) {}
 
   /** The leader, as far as this member knows; empty if there is none. */
@@ -90,7 +90,7 @@ public interface Group {
 
   record Position(long term, long commitIndex) {}
 
-  /** Answers a call that another member made by its {@link MemberCalls}. May wait for the disk. */
+  /** Handles a Raft message sent through {@link MemberCalls}. May block on disk I/O. */
   byte[] receive(byte[] request) throws IOException;
 
   /** Non-blocking {@link #receive}. Returns empty, without effect, if the call would block. */

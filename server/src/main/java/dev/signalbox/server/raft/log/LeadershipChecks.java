@@ -17,7 +17,7 @@ import java.util.function.Supplier;
 public final class LeadershipChecks {
   private static final long NOT_LEADING = -1;
 
-  /** How often all followers are asked, so that the fastest ones form the next quorum. */
+  /** Every Nth leadership check goes to all followers, so that the fastest form the next quorum. */
   private static final int ASK_ALL_EVERY = 16;
 
   private record Check(long number, long commitIndex, CompletableFuture<Void> confirmed) {}
@@ -26,7 +26,7 @@ public final class LeadershipChecks {
   private final Supplier<List<List<String>>> voterSets;
   private final ArrayDeque<Check> pending = new ArrayDeque<>();
 
-  /** The highest check that each follower has answered in this term. */
+  /** The number of the latest leadership check that each follower has answered in this term. */
   private final Map<String, Long> answered = new HashMap<>();
 
   private long lastConfirmed;
@@ -66,9 +66,8 @@ public final class LeadershipChecks {
   }
 
   /**
-   * Starts a check. The caller then makes sure that each follower is sent a request.
-   *
-   * @param currentTerm this member's term now, which is its own vote in the check
+   * Starts a leadership check. The caller must ensure that each follower is sent a request.
+   * @param currentTerm this member's term; the check fails unless it is the leader in that term
    */
   public CompletionStage<Void> start(long currentTerm, long commitIndex) {
     CompletableFuture<Void> confirmed = new CompletableFuture<>();

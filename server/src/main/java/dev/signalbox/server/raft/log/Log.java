@@ -43,8 +43,8 @@ public interface Log extends AutoCloseable {
   long appliedIndex();
 
   /**
-   * Why entries of clients are rejected just now, as a message for users ({@code SB-DISK-507…});
-   * empty if they are accepted. Costs no system call most of the time: ask before every submission.
+   * Why client entries are currently rejected, as a message for users ({@code SB-DISK-507…}); empty
+   * if they are accepted. Usually makes no system call, so call it before every submission.
    */
   Optional<String> rejection();
 

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 public final class LogException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  /** What the caller may conclude. */
+  /** The cause of the failure, which tells whether the entry may have been appended. */
   public enum Kind {
     /** Certainly not appended: this server is not the leader. */
     NOT_LEADER,

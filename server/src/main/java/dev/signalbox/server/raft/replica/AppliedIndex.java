@@ -6,8 +6,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The last entry that readers see completely. It has its own lock, so that Raft's threads and the
- * event loops never wait for an entry that is being applied.
+ * The index of the last log entry that is fully visible to readers. It has its own lock, so that
+ * Raft's threads and the event loops never wait while an entry is applied.
  */
 final class AppliedIndex {
   private final TreeMap<Long, CompletableFuture<Void>> waiters = new TreeMap<>();

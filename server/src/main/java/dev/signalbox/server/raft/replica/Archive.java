@@ -11,8 +11,8 @@ import java.util.Optional;
 /** Stores finished runs. An appended run is readable at once, and becomes durable later. */
 public interface Archive {
   /**
-   * Takes the runs that an entry has ended. Called by the applying thread only; an index that is
-   * durable already is ignored, so a replay does no harm.
+   * Stores the runs that ended in the log entry at this index. Called only by the apply thread. An
+   * index that is already durable is ignored, so a replay is harmless.
    */
   void append(long index, List<Run> ended);
 
@@ -21,15 +21,18 @@ public interface Archive {
 
   Optional<Run> find(RunId run);
 
-  /** Resolves a finished run's asset reference. Returns the reference if the assets are missing. */
+  /**
+   * Loads the job files (assets) that a finished run refers to. Returns the reference unchanged if
+   * they are missing.
+   */
   default Assets findAssets(Assets reference) {
     return reference;
   }
 
-  /** The runs below the id, newest first. */
+  /** Lists run ids lower than {@code beforeId}, newest first. */
   List<RunId> ids(long beforeId, int limit);
 
-  /** The runs that have been appended so far, for any filter. May read a disk. */
+  /** A searchable snapshot of the runs appended so far. May read from disk. */
   RunSet snapshot();
 
   long count();

@@ -46,8 +46,8 @@ public final class AttachedWorker {
   private boolean begun;
 
   /**
-   * When the worker's lease ends, on the lease clock. Null during a log replay, because the worker
-   * has already executed those effects.
+   * When the worker's lease ends, on the boot-time clock. Null during a log replay, so that old
+   * start and stop instructions are not sent again.
    */
   private @Nullable Long leaseEndNs;
 
@@ -68,7 +68,7 @@ public final class AttachedWorker {
     return id;
   }
 
-  /** Suppresses effects until the next lease, because the log is being replayed. */
+  /** Sends the worker no instructions until its next lease, because the log is being replayed. */
   void forgetLease() {
     leaseEndNs = null;
   }
@@ -106,7 +106,7 @@ public final class AttachedWorker {
     return port.input(key, part);
   }
 
-  /** Delivers the effect if it is addressed to this worker. */
+  /** Delivers a state machine instruction if it is addressed to this worker. */
   void deliver(Effect effect, State state) {
     if (leaseEndNs == null || !effect.worker().equals(id)) {
       return;

@@ -16,8 +16,8 @@ import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
 /**
- * The workers that get their effects from this server: its own, and the worker processes that are
- * connected to it. It shares the applier's lock, so a worker sees effects in the order of the log.
+ * The workers that this server sends instructions to: its own, and connected worker processes. It
+ * shares the applier's lock, so instructions arrive in log order.
  */
 public final class AttachedWorkers {
   private final Object lock;
@@ -38,7 +38,7 @@ public final class AttachedWorkers {
     this.own = attach(ports.settings().workerId(), ports.worker());
   }
 
-  /** Registers a worker. It receives effects only after its first lease. */
+  /** Registers a worker. It receives instructions only after its first lease. */
   public AttachedWorker attach(WorkerId id, WorkerPort port) {
     AttachedWorker worker =
         new AttachedWorker(

@@ -11,7 +11,7 @@ import java.util.Set;
  * the log, so a reader can resume on any of them. Thread-safe.
  */
 public final class ChangeLog {
-  /** A reader that is further behind has to read everything again. */
+  /** How many changes are buffered. A reader that falls further behind must reload everything. */
   static final int CHANGES_MAX = 32_768;
 
   /**

@@ -160,7 +160,7 @@ public final class CommandRouter implements Proposals {
         : rejectionHere();
   }
 
-  /** Why this server's own disk accepts no new work; empty if it does. */
+  /** Why this server's disk is too full for client commands; empty if it is not. */
   public Optional<String> rejectionHere() {
     return log.rejection();
   }

@@ -5,9 +5,12 @@ import dev.signalbox.core.alert.Alerts;
 import dev.signalbox.core.alert.Incident;
 import dev.signalbox.core.job.Bounds;
 
-/** Tells the alert channels when a duty of the cluster, such as backups, fails or recovers. */
+/** Sends an alert when a cluster component, such as backups, fails or recovers. */
 public record ComponentAlert(Replica replica, String component) {
-  /** Call this after every check. Only the leader reports, and only changes. Does not block. */
+  /**
+   * Call this after every health check. Only the leader alerts, and only if the status has changed.
+   * Does not block.
+   */
   public void report(boolean failing, String detail) {
     String id = Incident.COMPONENT + component;
     Alerts alerts = replica.alerts();

@@ -33,9 +33,7 @@ public final class Forwarder {
     List<CompletableFuture<Decision>> send(List<Command> commands, Origin origin);
   }
 
-  /**
-   * @param uncertain whether an earlier copy may have taken effect
-   */
+  /** @param uncertain whether an earlier send of the command may have taken effect */
   private record Pending(Command command, CompletableFuture<Decision> outcome, boolean uncertain) {}
 
   private final long sender;

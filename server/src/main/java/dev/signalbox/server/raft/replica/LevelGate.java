@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
 final class LevelGate {
   private LevelGate() {}
 
-  /** Proposes the commands that the level allows, and returns all outcomes in order. */
+  /** Proposes the commands that the feature level allows, and returns all outcomes in order. */
   static List<CompletableFuture<Decision>> propose(
       FeatureLevel level,
       List<Command> commands,

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Computes the state from a log without starting any work. */
+/** Rebuilds the state from a Raft log without starting any tasks. */
 public final class OfflineReplay implements Applier {
   private final FeatureLevel first;
   private final Archive archive;

@@ -26,7 +26,6 @@ public interface Proposals {
   /** The stages are in the order of the submissions. */
   List<CompletionStage<Decision>> submitAll(List<Submission> submissions);
 
-  /** Asks a live run to stop. */
   CompletionStage<Decision> cancel(RunId run, StopCause cause, String message);
 
   /** Proposes a command other than a cancellation. */

@@ -5,12 +5,12 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Makes reads linearizable. After the barrier, this server's state includes every change that any
- * server had acknowledged or shown before it. The dispatcher passes it for each call of a user, so
- * a handler needs it only to read its own write.
+ * server had acknowledged or shown before it. The dispatcher waits for it on each user call, so a
+ * handler needs it only to read its own write.
  */
 @FunctionalInterface
 public interface ReadBarrier {
-  /** How long a read waits. Clients allow 4 s for their first call to a server. */
+  /** How long a read waits for the barrier. Clients allow 4 s for their first call to a server. */
   Duration READ_TIMEOUT = Duration.ofSeconds(3);
 
   /** How long a change waits for a leader. */

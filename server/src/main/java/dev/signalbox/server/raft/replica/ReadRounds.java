@@ -37,7 +37,9 @@ final class ReadRounds implements ReadBarrier {
     }
   }
 
-  /** A request for the index. It counts only for reads that arrived before it was sent. */
+  /**
+   * A request for the leader's read index. It serves only reads that arrived before it was sent.
+   */
   private static final class Request {
     private final Optional<Group.Member> leader;
     private final List<Batch> batches;

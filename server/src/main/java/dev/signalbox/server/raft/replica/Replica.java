@@ -30,10 +30,13 @@ public final class Replica implements ReplicatedState {
   private final LeaseGrants leases;
   private final ReadRounds barrier;
 
-  /** Whether this server has led since it became the only member. It then has every change. */
+  /**
+   * Whether this server has been the leader since it became the only member. If so, its state is up
+   * to date.
+   */
   private volatile boolean ledAlone;
 
-  /** Renewals of fetch leases that the leader has not received yet. */
+  /** Runs that clients have polled here, and whose leases the leader has yet to renew. */
   private final Set<RunId> fetched = ConcurrentHashMap.newKeySet();
 
   /** The log must apply its entries to {@code applier}. */
@@ -68,7 +71,7 @@ public final class Replica implements ReplicatedState {
     return leases;
   }
 
-  /** From now on this server does the leader's duties whenever it leads. */
+  /** Enables the leader's duties, which then run whenever this server is the leader. */
   public void start() {
     commands.start();
   }
@@ -107,8 +110,8 @@ public final class Replica implements ReplicatedState {
   }
 
   /**
-   * As the leader, an index that includes every change that any server has acknowledged or shown so
-   * far. See {@link Group#confirmLeadership} for failures and threads.
+   * On the leader, returns a log index that covers every change that any server has acknowledged or
+   * shown. See {@link Group#confirmLeadership} for failures and threading.
    */
   public CompletionStage<Long> readIndex() {
     return log.group().confirmLeadership().thenApply(_ -> index());
@@ -200,7 +203,7 @@ public final class Replica implements ReplicatedState {
     }
   }
 
-  /** Removes and returns the runs whose fetch lease the leader must renew. */
+  /** Removes and returns the recently polled runs, whose leases the leader must renew. */
   public List<RunId> takeFetched() {
     List<RunId> taken = List.copyOf(fetched);
     taken.forEach(fetched::remove);

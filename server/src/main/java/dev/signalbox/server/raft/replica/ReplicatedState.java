@@ -56,6 +56,9 @@ public interface ReplicatedState {
   /** The latest changes of the state. Each is added after it is visible to readers. */
   ChangeLog changes();
 
-  /** Renews the run's fetch lease, because a client is reading it. Cheap, and not replicated. */
+  /**
+   * Records that a client has polled the run, so that it is not cancelled as abandoned. Cheap, and
+   * not replicated.
+   */
   void fetched(RunId run);
 }

@@ -15,15 +15,18 @@ import java.util.Optional;
 public interface RunHistory {
   Optional<Run> find(RunId run);
 
-  /** Returns the run with its asset references resolved, where the assets can be found. */
+  /** Returns the run with its job's files (assets) loaded, if they can be found. */
   Run withAssets(Run run);
 
-  /** This server's runs below the id, newest first. It needs no index, so it is always quick. */
+  /**
+   * Lists this server's run ids below {@code beforeId}, newest first. Always fast, because it needs
+   * no search index.
+   */
   List<RunId> ids(long beforeId, int limit);
 
   /**
-   * Newest first. Only ids, because a page of runs with large programs may not fit into memory. If
-   * another server supplies them, some may not match the filter.
+   * Lists matching runs, newest first. Returns only ids, because a page of large runs may not fit
+   * into memory. Ids from another server may not all match the filter.
    */
   default List<RunId> list(RunFilter filter, long beforeId, int limit) {
     return search().list(filter, beforeId, limit).stream().map(row -> new RunId(row.id())).toList();

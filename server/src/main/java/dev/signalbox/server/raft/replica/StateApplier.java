@@ -37,10 +37,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Applies log entries to the state, and passes the results to the archive, the workers, waiting
  * readers and, on the leader, the {@link Leader}. It has no thread. One lock guards the state.
- * While it is held, the only wait for a disk is that for a history writer whose backlog is full.
+ * Under that lock, it waits for the disk only if the history writer's backlog is full.
  */
 public final class StateApplier implements Applier {
-  /** What the applier calls in the layers above it. */
   public record Ports(
       Archive archive,
       WorkerPort worker,
@@ -57,8 +56,8 @@ public final class StateApplier implements Applier {
   private final ReplayCheck replayCheck;
   private final ChangeLog changes = new ChangeLog();
   private State state;
-  // The state for readers. After a restore it stays ahead until the replay has caught up, so
-  // that reads never go back in time.
+  // The state that readers see. After a snapshot restore, the old state remains here until the
+  // replay has caught up, so that reads never go back in time.
   private volatile State shown;
   private @Nullable Proposer proposer;
   private Group group = Group.ALONE;
@@ -81,7 +80,7 @@ public final class StateApplier implements Applier {
     workers = new AttachedWorkers(this, () -> state, ports);
   }
 
-  /** The election may be won before this call. The leader's duties start once both happened. */
+  /** Sets the proposer, and starts the leader's duties if the election was already won. */
   synchronized void proposeTo(Proposer to, Group members) {
     proposer = to;
     group = members;
@@ -202,7 +201,10 @@ public final class StateApplier implements Applier {
     keepWorking(begun);
   }
 
-  /** Whether no other process can depend on the old feature level: the log is new or unshared. */
+  /**
+   * Whether the feature level can be raised immediately, because the log is empty or there is no
+   * other server or worker.
+   */
   public synchronized boolean raisesLevelAtOnce() {
     boolean alone =
         group.members().all().count() <= 1
@@ -225,7 +227,7 @@ public final class StateApplier implements Applier {
     }
   }
 
-  /** Called a few times a second. Proposes what has become due. */
+  /** Called a few times a second. On the leader, proposes the commands of due timers. */
   public synchronized void tick() {
     Leader now = leader;
     if (now != null) {
@@ -240,7 +242,10 @@ public final class StateApplier implements Applier {
     return now == null ? maxMs : now.idleMs(maxMs);
   }
 
-  /** A server without other members needs no lease. In a cluster, {@link LeaseGrants} renews it. */
+  /**
+   * Renews the local worker's lease, without a time limit on a single server. In a cluster, {@link
+   * LeaseGrants} extends it.
+   */
   private void keepWorking(Leader now) {
     now.renew(ports.settings().worker(), !stopping);
     if (group.members().all().count() <= 1) {
@@ -252,7 +257,7 @@ public final class StateApplier implements Applier {
     return stopping;
   }
 
-  /** The command that ends each entry of this leader. Thread-safe. */
+  /** The task assignment command that the leader adds to each log entry. Thread-safe. */
   Optional<Command> closing() {
     return Optional.ofNullable(leader).map(Leader::closing);
   }
@@ -340,7 +345,7 @@ public final class StateApplier implements Applier {
     return shown.liveRuns();
   }
 
-  /** Returns false if this server is not the leader, so the renewal must be forwarded. */
+  /** Renews a polled run's lease. Returns false on a follower, which must forward the renewal. */
   boolean fetched(RunId run) {
     Leader now = leader;
     if (now != null) {

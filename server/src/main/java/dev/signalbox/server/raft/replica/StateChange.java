@@ -66,7 +66,6 @@ public sealed interface StateChange {
     return collector.changes();
   }
 
-  /** Derives changes from events. */
   record Collector(State state, List<StateChange> changes) {
     private void add(Decision.Accepted accepted) {
       RunId last = null;

@@ -23,7 +23,7 @@ public final class Wakeups {
     return waiter;
   }
 
-  /** A waiter that only its own {@link Waiter#wake} and the server's shutdown wake. */
+  /** Returns a waiter without a run. Only {@link Waiter#wake} or a shutdown wakes it. */
   public Waiter listen() {
     Waiter waiter = new Waiter(null);
     withoutRun.add(waiter);

@@ -6,15 +6,14 @@ import java.util.EnumSet;
 import java.util.Set;
 
 /**
- * Selects runs. A run must pass every part.
- *
+ * Selects the runs that meet all of these conditions.
  * @param states empty for any
- * @param causes empty for any
- * @param queue its full name; empty for any
- * @param backfill its number; 0 for any
+ * @param causes what started the run; empty for any
+ * @param queue the queue's full name; empty for any
+ * @param backfill the backfill's number; 0 for any
  * @param startedBy empty for any
  * @param ended any range but {@link TimeRange#ALL} excludes live runs
- * @param late only live runs that are late
+ * @param late whether to select only live runs that are late
  */
 public record RunFilter(
     NameFilter names,
@@ -26,11 +25,11 @@ public record RunFilter(
     TimeRange created,
     TimeRange ended,
     boolean late) {
-  /** The causes of all runs but interactive sessions. */
+  /** Every reason for starting a run, except an interactive session. */
   public static final Set<Cause> WITHOUT_SESSIONS =
       Set.copyOf(EnumSet.complementOf(EnumSet.of(Cause.SESSION)));
 
-  /** The causes that lists and statistics show unless others are asked for. */
+  /** The kinds of runs that lists and statistics show by default. */
   public static final Set<Cause> LISTED =
       Set.copyOf(EnumSet.complementOf(EnumSet.of(Cause.SESSION, Cause.EMPTY_POLL)));
 
@@ -45,7 +44,7 @@ public record RunFilter(
     return new RunFilter(names, Set.of(), causes, "", 0, "", TimeRange.ALL, ended, false);
   }
 
-  /** The runs of one job, without sessions. */
+  /** Selects the runs of one job, excluding interactive sessions. */
   public static RunFilter ofJob(String name) {
     return of(new NameFilter(null, name, ""), WITHOUT_SESSIONS, TimeRange.ALL);
   }
@@ -72,7 +71,7 @@ public record RunFilter(
         && (!late || run.late());
   }
 
-  /** Whether runs with these traits can match. Their names and times decide the rest. */
+  /** Checks every condition except those on the run's name and times. */
   public boolean matches(RunTraits traits) {
     return (states.isEmpty() || states.contains(traits.state()))
         && (causes.isEmpty() || causes.contains(traits.cause()))

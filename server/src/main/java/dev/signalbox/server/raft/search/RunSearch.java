@@ -33,7 +33,7 @@ public record RunSearch(NavigableMap<Long, Run> live, Supplier<RunSet> finished)
     return found.rows();
   }
 
-  /** The latest runs of each job, without sessions. Reads the live runs only once. */
+  /** The latest runs of each job, excluding interactive sessions. Scans the live runs once. */
   public Map<String, List<RunRow>> recent(Collection<String> jobs, int limit) {
     Map<String, NewestRuns> found = new HashMap<>();
     jobs.forEach(job -> found.put(job, new NewestRuns(Long.MAX_VALUE, limit)));

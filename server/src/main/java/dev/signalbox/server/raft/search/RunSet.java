@@ -4,10 +4,9 @@ import java.util.List;
 
 /** An immutable set of finished runs. Its methods may read a disk. */
 public interface RunSet {
-  /** Adds the matching runs to the tally. */
   void count(RunFilter filter, RunTally into);
 
-  /** Offers at least those matching runs that the collector needs. */
+  /** Adds the matching runs to the collector. May skip runs outside the collector's id range. */
   void collect(RunFilter filter, NewestRuns into);
 
   /** A set without an index, for a few runs. */

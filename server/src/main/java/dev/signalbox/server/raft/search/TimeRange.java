@@ -8,12 +8,12 @@ public record TimeRange(long fromMs, long beforeMs) {
     return ms >= fromMs && ms < beforeMs;
   }
 
-  /** Whether the range has any time between the two, which are both inclusive. */
+  /** Whether this range overlaps {@code [minMs, maxMs]}. */
   public boolean overlaps(long minMs, long maxMs) {
     return maxMs >= fromMs && minMs < beforeMs && fromMs < beforeMs;
   }
 
-  /** The part that is not before the time. */
+  /** This range, trimmed to start no earlier than {@code ms}. */
   public TimeRange notBefore(long ms) {
     return new TimeRange(Math.max(fromMs, ms), beforeMs);
   }

@@ -10,12 +10,11 @@ import java.util.List;
 
 /** Copies the audit log into a backup, and back. */
 public record AuditBackup(AuditLog log) {
-  /** Takes the encoded pages of entries. */
   public interface Pages {
     void add(ByteString page) throws IOException;
   }
 
-  /** Returns the servers whose latest entries may be missing. */
+  /** Writes all audit entries. Returns the servers whose latest entries may be missing. */
   public List<String> write(Pages pages) throws IOException {
     List<String> incomplete = log.catchUp();
     var request = PullAuditRequest.newBuilder();
@@ -32,10 +31,7 @@ public record AuditBackup(AuditLog log) {
     return incomplete;
   }
 
-  /**
-   * Adds a page to the log of a data directory that no server uses, and returns its size in
-   * entries.
-   */
+  /** Restores a page of audit entries into an offline data directory. Returns the entry count. */
   public static int restore(Path dataDir, ByteString page) throws IOException {
     List<AuditEntry> entries = PullAuditResponse.parseFrom(page).getEntriesList();
     try (AuditStore store = new AuditStore(dataDir.resolve("audit/audit.db"))) {

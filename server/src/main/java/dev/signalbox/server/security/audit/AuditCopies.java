@@ -90,7 +90,6 @@ final class AuditCopies {
     return false;
   }
 
-  /** The other servers by id. */
   private Map<String, Channel> peers() {
     return others.all().stream()
         .filter(server -> !server.address().isEmpty())

@@ -148,7 +148,7 @@ public final class AuditLog implements AutoCloseable {
     }
   }
 
-  /** Collects what all servers have recorded until now, and returns those for which it failed. */
+  /** Fetches all servers' latest audit entries. Returns the servers for which that failed. */
   List<String> catchUp() {
     List<String> incomplete = new ArrayList<>(copies.catchUp());
     if (!flush(true)) {

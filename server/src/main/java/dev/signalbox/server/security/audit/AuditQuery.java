@@ -48,7 +48,10 @@ record AuditQuery(ListAuditRequest filter, OptionalLong after, int size) {
     }
   }
 
-  /** One filter selects the index. The others form a result column, to count skipped rows. */
+  /**
+   * Builds the query. Only one filter uses an index. Rows that fail the other filters are returned
+   * with a null body, so that the number of scanned rows can be limited.
+   */
   private String sql() {
     String index = "by_time WHERE";
     if (filter.getDenied()) {

@@ -24,13 +24,15 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The API calls for the audit log. */
 record AuditService(AuditLog log, AuthStore settings) {
   private static final int PAGE_DEFAULT = 100;
   private static final Duration RETENTION_MIN = Duration.ofDays(1);
   private static final Duration RETENTION_MAX = Duration.ofDays(36_500);
 
-  /** A time in microseconds, and the server process that has caught up for this listing. */
+  /**
+   * A page token: a time in microseconds, and the id of the server process that has already fetched
+   * the other servers' entries for this listing.
+   */
   private static final Pattern PAGE_TOKEN = Pattern.compile("([0-9]{1,18})\\.(.+)");
 
   private interface Read<T> {

@@ -20,11 +20,10 @@ import org.jspecify.annotations.Nullable;
 import org.sqlite.SQLiteConfig;
 
 /**
- * The entries of all servers in one SQLite file. Thread-safe; every method may wait for the disk.
- *
- * <p>An entry's id is its origin and a sequence number. Each server process is a new origin, so a
- * number is never reused, even if a data directory is copied or rolled back. A row's id is the
- * origin's local number and the sequence number, which makes the table the index for copying.
+ * Stores all servers' audit entries in one SQLite file. Thread-safe; every method may block.
+ * <p>An entry's id is its origin (the server process that wrote it) and a sequence number. Ids are
+ * thus never reused, even if a data directory is copied or rolled back. The row id combines a local
+ * number for the origin with the sequence number, so copying needs no extra index.
  */
 final class AuditStore implements AutoCloseable {
   private static final int SEQUENCE_BITS = 40;
@@ -41,7 +40,7 @@ final class AuditStore implements AutoCloseable {
           "CREATE INDEX IF NOT EXISTS by_operation ON entries (operation, time)",
           "CREATE INDEX IF NOT EXISTS by_denial ON entries (time) WHERE denied = 1");
 
-  /** The last sequence number that this file has, or has had, of an origin. */
+  /** A server process that wrote entries: its local number, and its last sequence number seen. */
   private record Origin(long number, long position) {}
 
   private interface Work<T> {
@@ -63,7 +62,7 @@ final class AuditStore implements AutoCloseable {
     return origin + "-" + sequence;
   }
 
-  /** Adds the entries that are new, all or none. Those of one origin must be in sequence. */
+  /** Atomically adds the entries not yet stored. Each server process's entries must be in order. */
   void add(List<AuditEntry> entries) throws IOException {
     write(
         connection -> {
@@ -135,7 +134,7 @@ final class AuditStore implements AutoCloseable {
     return positions;
   }
 
-  /** The next entries after another server's positions. */
+  /** The next entries after the given sequence numbers, which are keyed by server process. */
   PullAuditResponse after(Map<String, Long> positions) throws IOException {
     open();
     Map<Long, Long> firstRows = new TreeMap<>();

@@ -4,7 +4,7 @@ import com.google.protobuf.Timestamp;
 import dev.signalbox.api.v1.AuditEntry;
 import java.time.Instant;
 
-/** Entries are ordered by microseconds since 1970. */
+/** Converts audit timestamps to and from epoch microseconds, by which entries are ordered. */
 final class AuditTimes {
   private static final long SECONDS_MAX = 1L << 40;
 

@@ -71,10 +71,9 @@ final class AuditWriter {
   }
 
   /**
-   * Does not block.
-   *
+   * Queues entries without blocking, or drops them if the queue is full.
    * @param entries evaluated by the thread that flushes
-   * @param retainedBytes what the supplier holds until then
+   * @param retainedBytes the memory that the supplier retains until then
    */
   void offer(Supplier<List<AuditEntry>> entries, long retainedBytes) {
     long bytes = retainedBytes + OVERHEAD_BYTES;

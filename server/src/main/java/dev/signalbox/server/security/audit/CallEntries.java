@@ -24,9 +24,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Describes what a call did, from its declaration, request and response. No RPC has code here.
- *
- * @param namespaceOfRun by a run's id; may read the disk
+ * Builds audit entries from a call's declaration, request and response, with no RPC-specific code.
+ * @param namespaceOfRun looks up a run's namespace by its id; may read the disk
  */
 record CallEntries(Function<String, Optional<String>> namespaceOfRun) {
   static final String OK = "ok";
@@ -48,7 +47,7 @@ record CallEntries(Function<String, Optional<String>> namespaceOfRun) {
     Message request = call.request();
     Message response = call.response();
     if (call.kind() == CallKind.PUBLIC) {
-      // The request of a login holds codes and verifiers.
+      // Never record a login's request: it contains authorization codes and verifiers.
       return login(response).map(token -> List.of(login(call, base, token))).orElse(List.of());
     }
     List<Message> results = isBatch(response) ? firstList(response) : List.of();
@@ -101,7 +100,7 @@ record CallEntries(Function<String, Optional<String>> namespaceOfRun) {
     Object error = field(result, "error").orElse("");
     String code = error instanceof Error known ? known.getCode() : error.toString();
     if (!code.isEmpty()) {
-      // Only the code: a message may quote the job.
+      // Record only the error code, because the message may quote the job's content.
       Optional<ErrorCode> parsed = ErrorCode.parse(code);
       entry.setErrorCode(parsed.map(ErrorCode::id).orElse("UNKNOWN"));
       entry.setOutcome(
@@ -149,11 +148,15 @@ record CallEntries(Function<String, Optional<String>> namespaceOfRun) {
         + (names.size() > NAMES_MAX ? ",+" + (names.size() - NAMES_MAX) : "");
   }
 
-  /** A namespace's admins read its entries, so a guess is worse than no namespace. */
+  /**
+   * The entry's namespace, or empty if uncertain: a wrong guess would show the entry to another
+   * namespace's admins.
+   */
   private Optional<String> namespace(
       Resource resource, @Nullable Message request, Map<String, String> details) {
     List<String> names = resource.names();
-    // A document may name its own namespace, and a retry has that of its run.
+    // The request's name is not reliable here: a job document may set its own namespace, and a
+    // retry uses that of the original run.
     boolean indirect =
         request != null
             && !details.containsKey("response.action")
@@ -191,7 +194,7 @@ record CallEntries(Function<String, Optional<String>> namespaceOfRun) {
     return resource.kind().equals("job") ? resource.names() : List.of();
   }
 
-  /** The job's name saves looking the run up. */
+  /** Takes the namespace from the job's name if possible, to avoid looking up the run. */
   private Optional<String> namespaceOfRunOrJob(String run, List<String> jobs) {
     return only(jobs.stream().map(CallEntries::namespaceOf)).or(() -> namespaceOfRun.apply(run));
   }
@@ -209,7 +212,7 @@ record CallEntries(Function<String, Optional<String>> namespaceOfRun) {
     return distinct.size() == 1 ? Optional.of(distinct.getFirst()) : Optional.empty();
   }
 
-  /** A resource, such as a run with its tasks, is not a list of results. */
+  /** Only types named *Response can be batches. A run's task list, for example, is not one. */
   private static boolean isBatch(@Nullable Message response) {
     return response != null && response.getDescriptorForType().getName().endsWith("Response");
   }
@@ -234,7 +237,6 @@ record CallEntries(Function<String, Optional<String>> namespaceOfRun) {
         .build();
   }
 
-  /** The value of a field, if the message has it and it is set. */
   static Optional<Object> field(Message message, String name) {
     FieldDescriptor field = message.getDescriptorForType().findFieldByName(name);
     boolean set =

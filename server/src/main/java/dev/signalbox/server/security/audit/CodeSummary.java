@@ -67,7 +67,7 @@ final class CodeSummary {
     return details;
   }
 
-  /** A chunk of a SQL session's input is one whole statement, unless that is large. */
+  /** Summarizes a chunk of SQL session input: a whole statement, or part of a large one. */
   static Map<String, String> ofSqlInput(byte[] chunk, String source) {
     int head = Math.min(chunk.length, Integer.BYTES + 1);
     String text = new String(chunk, head, chunk.length - head, UTF_8);
@@ -121,7 +121,7 @@ final class CodeSummary {
         + (task.input() ? "; with input" : "");
   }
 
-  /** The first word, unless it is something else than a program, such as PASSWORD=value. */
+  /** The first word, if it looks like a program name and not, say, PASSWORD=value. */
   private static String program(Stream<String> words) {
     return words.findFirst().filter(PROGRAM.asMatchPredicate()).orElse("…");
   }

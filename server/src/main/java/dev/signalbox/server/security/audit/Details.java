@@ -32,7 +32,7 @@ final class Details {
   private static final Pattern DATABASE_URL = Pattern.compile("(?<!http|https|s3)://");
   private static final Pattern TOKEN = Pattern.compile("sb[t1]_[\\w-]{24}");
 
-  /** In requests up to this size, false and 0 are recorded too, such as 0 for "no limit". */
+  /** For requests with at most this many fields, false and 0 ("no limit") are recorded too. */
   private static final int SMALL_REQUEST_FIELDS = 3;
 
   private static final Set<String> REQUEST_TEXT =
@@ -128,7 +128,7 @@ final class Details {
       case STRING -> REQUEST_TEXT.contains(field.getName());
       case BYTE_STRING -> false;
       case MESSAGE ->
-          // The items of a batch have entries of their own.
+          // Skip lists, because each item of a batch gets its own audit entry.
           (!field.isRepeated() || field.getMessageType().equals(Grant.getDescriptor()))
               && !field.getMessageType().equals(JobSpec.getDescriptor())
               && !field.getMessageType().equals(JobDocument.getDescriptor());
@@ -161,7 +161,7 @@ final class Details {
     return TOKEN.matcher(shown).find() || hasCredentialUrl(shown) ? "(redacted)" : shown;
   }
 
-  /** A plain HTTP, HTTPS or S3 URL, such as that of an identity provider, passes. */
+  /** Whether the text has a URL that may hold credentials. Plain HTTP(S) and S3 URLs are safe. */
   private static boolean hasCredentialUrl(String text) {
     return text.contains("jdbc:")
         || (text.contains("://")

@@ -106,7 +106,7 @@ final class Recorder implements CallObserver {
       return false; // Workers' artifact uploads are not audited.
     }
     if (call.kind() == CallKind.WEBHOOK) {
-      // Only an authenticated sender may add an entry with each call.
+      // Audit webhook calls individually only if the sender is authenticated.
       return call.response() != null
           || call.error().filter(error -> !error.tokenHolder().isEmpty()).isPresent();
     }
@@ -145,7 +145,7 @@ final class Recorder implements CallObserver {
     if (!error.tokenId().isEmpty()) {
       entry.setTokenId(error.tokenId()).setCaller(Details.cut(error.tokenHolder()));
     }
-    // Other messages may quote the request.
+    // Record only auth and rate limit messages, because others may quote the request.
     if (List.of("AUTH", "SSO").contains(error.code().area()) || error.retryAfterMs() > 0) {
       entry.putDetails("cause", Details.withoutCredentials(error.text()));
     }

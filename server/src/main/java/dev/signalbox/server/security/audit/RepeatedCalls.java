@@ -17,7 +17,7 @@ final class RepeatedCalls {
   private static final long WINDOW_NS = 60_000_000_000L;
   private static final String SEVERAL = "*";
 
-  /** The latest call of a kind, and how many have not been recorded. */
+  /** The latest of a group of identical calls, and how many of them were not recorded. */
   private record Repeats(AuditEntry last, long count) {}
 
   private final Map<List<String>, Repeats> kinds = new LinkedHashMap<>();
@@ -26,8 +26,8 @@ final class RepeatedCalls {
   private long windowNs;
 
   /**
-   * @param mergesExcess whether calls beyond the limits on kinds are only counted, instead of all
-   *     being recorded
+   * @param mergesExcess whether, once too many distinct calls are tracked, further calls are only
+   * counted instead of recorded individually
    */
   RepeatedCalls(long nowNs, boolean mergesExcess) {
     this.mergesExcess = mergesExcess;
@@ -78,9 +78,8 @@ final class RepeatedCalls {
   }
 
   /**
-   * Takes the counts at the end of a window.
-   *
-   * @param early whether to take them before then too
+   * Returns and resets the repeat counts once the time window has ended.
+   * @param early whether to do so even before it has ended
    */
   synchronized List<AuditEntry> take(long nowNs, boolean early) {
     boolean over = nowNs - windowNs >= WINDOW_NS;

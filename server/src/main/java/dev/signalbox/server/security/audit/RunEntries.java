@@ -37,7 +37,7 @@ public record RunEntries(AuditLog log) implements ExecutionObserver {
           } else if (decided instanceof Decision.Existing existing) {
             log.add(entry.setResource("run/" + existing.run()));
           } else if (failure != null) {
-            // The run may have started nevertheless.
+            // The outcome is unknown: the run may have started despite the failure.
             log.add(
                 entry
                     .setResource("job/" + Details.withoutCredentials(job))
@@ -64,7 +64,8 @@ public record RunEntries(AuditLog log) implements ExecutionObserver {
   }
 
   /**
-   * The entry belongs to the secrets' namespace, which for a nested job may not be that of the run.
+   * Audits the secrets sent to a worker. The entry goes to the secrets' namespace, which may differ
+   * from the run's for a nested job.
    */
   public void handedOver(WorkerId worker, WorkerPort.Held attempt) {
     TaskSecrets secrets = attempt.secrets();

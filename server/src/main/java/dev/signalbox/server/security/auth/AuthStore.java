@@ -16,7 +16,7 @@ import java.util.function.UnaryOperator;
 
 /** Reads and changes the replicated security settings. */
 public record AuthStore(ReplicatedState replica, Proposals proposals) {
-  /** This server's copy. A handler's call has passed the read barrier already. */
+  /** This server's copy of the settings. It is up to date when read by an API handler. */
   public AuthState now() {
     return replica.state().auth();
   }

@@ -23,7 +23,10 @@ public record CaHolders(AuthStore store) {
     }
   }
 
-  /** Does nothing unless a former CA is trusted. Blocks. */
+  /**
+   * Records that a token, server, worker or bootstrap directory uses the new CA. Does nothing
+   * unless a former CA is still trusted. Blocks.
+   */
   void record(IssuedBy issued) {
     AuthState state = store.now();
     if (state.get(IssuedBy.KIND, issued.key()).filter(issued::equals).isEmpty()

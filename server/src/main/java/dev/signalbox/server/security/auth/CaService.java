@@ -97,7 +97,7 @@ record CaService(AuthStore store, ClusterAdmin admin, NodeSecurity node) {
                   status.getPendingNodesCount(),
                   status.getPendingBootstrapsCount()));
     }
-    // A token's secret would still work if its holder changed the CA's id in its text.
+    // Revoke the old CA's tokens, or a holder could keep using one by editing the CA id in it.
     tokens.forEach(new Tokens(store)::revoke);
     return ca.retired();
   }

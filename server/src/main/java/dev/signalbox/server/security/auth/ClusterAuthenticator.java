@@ -100,7 +100,7 @@ public final class ClusterAuthenticator implements Authenticator {
     }
     Optional<String> token = PresentedToken.of(operation, arrival);
     if (token.isEmpty() && arrival.connection().certificate().isPresent()) {
-      // Workers transfer blobs with the public API.
+      // Workers use their certificates on the public API to transfer files.
       return nodes.identify(arrival.connection(), mayBlock);
     }
     // Until credentials are required, a header that is meant for a proxy is no error.

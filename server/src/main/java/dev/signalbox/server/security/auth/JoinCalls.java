@@ -103,7 +103,7 @@ public final class JoinCalls {
     }
   }
 
-  /** A node may repeat this with the same key, but can never take another node's id. */
+  /** Registers a server's or worker's id and key. Rejects an id that has a different key. */
   private NodeIdentity admit(NodeName name, String publicKey) {
     var _ = ca();
     if (!name.isValid()) {

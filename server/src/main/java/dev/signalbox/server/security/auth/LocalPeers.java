@@ -24,7 +24,7 @@ final class LocalPeers {
   private static final List<Path> TABLES =
       List.of(Path.of("/proc/net/tcp6"), Path.of("/proc/net/tcp"));
 
-  /** A table that changes while it is read can omit a line. */
+  /** How often to read /proc/net/tcp, which can omit a line if it changes during the read. */
   private static final int READS_MAX = 3;
 
   private static final int UID_COLUMN = 7;

@@ -50,8 +50,8 @@ public record NodeCheck(AuthStore store, NodeSecurity node, Supplier<Optional<St
       }
     }
     if (store.now().get(NodeIdentity.KIND, name.id()).isEmpty()) {
-      // Only the CA vouches for an unknown server, and it may have been retired since the first
-      // call.
+      // Verify again: an unregistered server is trusted only through its CA, which may have been
+      // retired since the connection's first call.
       var _ = verify(connection);
     }
     Optional<String> problem = problem(name, peer.publicKey());
@@ -79,7 +79,7 @@ public record NodeCheck(AuthStore store, NodeSecurity node, Supplier<Optional<St
     }
   }
 
-  /** Why the holder of a valid certificate is rejected. An unknown node passes. */
+  /** Why a valid certificate is rejected: revoked, or the wrong key. Empty for unknown ids. */
   Optional<String> problem(NodeName name, String publicKey) {
     return store
         .now()

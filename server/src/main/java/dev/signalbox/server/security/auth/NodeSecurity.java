@@ -98,7 +98,7 @@ public final class NodeSecurity {
                 () -> new KeyException("the CA's key was encrypted with another server.key")));
   }
 
-  /** Adopts what the replicated state says, and renews this server's certificate when it is due. */
+  /** Applies the replicated security settings, and renews this server's certificate when due. */
   synchronized void follow(AuthState state) throws IOException {
     Instant now = Instant.now();
     Optional<Authority> newer = state.authority().filter(authority -> isNewer(authority, now));
@@ -123,7 +123,7 @@ public final class NodeSecurity {
     }
   }
 
-  /** A replay passes through CAs that are older than the one on disk, or have expired since. */
+  /** Ignores CAs that are expired or not newer than the one on disk, as a log replay produces. */
   private boolean isNewer(Authority authority, Instant now) {
     return certified
         .map(
@@ -157,7 +157,7 @@ public final class NodeSecurity {
     return identity;
   }
 
-  /** An expired CA issues nothing, but the server must start to be given a new one. */
+  /** Reuses the last certificate after the CA expired, so the server can start and get a new CA. */
   private CertifiedKey lastIssued(CertificateAuthority ca)
       throws IOException, GeneralSecurityException {
     Instant expiry = ca.certificate().getNotAfter().toInstant();

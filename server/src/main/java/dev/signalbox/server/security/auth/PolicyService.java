@@ -27,7 +27,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** The API calls for namespace policies. */
 public record PolicyService(AuthStore store) {
   private static final String PRIVATE_UMASK = "0077";
 
@@ -72,7 +71,8 @@ public record PolicyService(AuthStore store) {
   }
 
   /**
-   * For the server's OS user, stores "any" as an empty list, which older feature levels support.
+   * If the namespace runs as the server's OS user, stores "any" as an empty list, which older
+   * feature levels support.
    */
   private static List<String> emptyForAny(List<String> given, boolean server) {
     return server && given.contains(NamespacePolicy.ANY) ? List.of() : given;
@@ -100,8 +100,8 @@ public record PolicyService(AuthStore store) {
   }
 
   /**
-   * Defaults to a private umask only with a namespace's first OS user, because existing jobs may
-   * share their files.
+   * Defaults to a private umask only when a namespace first gets its own OS user, because its
+   * existing jobs may rely on sharing files.
    */
   private String umask(NamespacePolicy given, NamespacePolicy before) {
     if (!given.umask().isEmpty()

@@ -28,8 +28,7 @@ record TokenCheck(AuthStore store, NodeSecurity node) {
 
   /**
    * Verifies a token.
-   *
-   * @return empty if the token may be newer than this server's state, and it may not block
+   * @return empty if this server must first catch up with the leader, but {@code mayBlock} is false
    */
   Optional<Caller> identify(String text, PeerConnection connection, boolean mayBlock) {
     Credential given =

@@ -24,13 +24,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** The API calls for tokens. */
 public record TokenService(Tokens tokens) {
   private static final Duration API_LIFETIME = Duration.ofDays(90);
   private static final Duration JOIN_LIFETIME = Duration.ofHours(1);
   private static final Duration LIFETIME_MAX = Duration.ofDays(3_650);
 
-  /** Without "@" or ":", so that a token cannot pass for a person or a server's owner. */
+  /**
+   * Token names exclude "@" and ":", so that they cannot impersonate a user or a server's owner.
+   */
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{0,64}");
 
   public void register(OperationTable table) {

@@ -21,7 +21,6 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 
-/** Creates tokens, and describes them. */
 public record Tokens(AuthStore store) {
   private static final SecureRandom RANDOM = new SecureRandom();
 

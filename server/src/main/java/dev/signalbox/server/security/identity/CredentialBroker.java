@@ -46,8 +46,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives a live attempt its tokens, and the values of its referenced secrets. Everything is derived
- * from the state, so a worker can name only the attempt.
+ * Gives a live attempt its identity tokens and external secrets. A worker supplies only the
+ * attempt's key; everything else comes from the replicated state.
  */
 public final class CredentialBroker {
   private static final Logger LOG = LoggerFactory.getLogger(CredentialBroker.class);

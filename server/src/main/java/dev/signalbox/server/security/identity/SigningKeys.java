@@ -26,15 +26,15 @@ final class SigningKeys {
   private static final int KEY_BITS = 2_048;
   private static final int ID_CHARS = 16;
 
-  /** For verifiers whose clocks are behind. */
+  /** Tokens are backdated by this much, for verifiers whose clocks are behind. */
   private static final long BACKDATE_SECONDS = 30;
 
-  /** The end of {@link Identity#HEADER_START}. */
+  /** The prefix of every key id. It must match the end of {@link Identity#HEADER_START}. */
   private static final String ID_START = "signalbox-k";
 
   private final SecretSeal seal;
 
-  /** A signed token, and what the audit log says of it. */
+  /** A signed token, with its id and expiry for the audit log. */
   record Token(String text, String id, Instant expires) {
     @Override
     public String toString() {
@@ -93,7 +93,7 @@ final class SigningKeys {
             .notBeforeTime(issued)
             .expirationTime(Date.from(expires));
     task.claims().forEach(claims::claim);
-    // A parsed header keeps its exact text, on which masking relies.
+    // Build the header from exact text, because output masking recognizes tokens by this prefix.
     String header = Identity.HEADER_START + key.id().substring(ID_START.length()) + "\"}";
     try {
       SignedJWT token = new SignedJWT(JWSHeader.parse(Base64URL.encode(header)), claims.build());

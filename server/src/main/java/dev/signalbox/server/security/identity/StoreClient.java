@@ -14,7 +14,7 @@ import java.time.Duration;
 public interface StoreClient {
   Duration TIMEOUT = Duration.ofSeconds(10);
 
-  /** A value that is a number keeps its digits. */
+  /** Preserves the exact digits of numeric secret values. */
   ObjectMapper JSON =
       new ObjectMapper()
           .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)

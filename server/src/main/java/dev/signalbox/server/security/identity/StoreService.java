@@ -17,7 +17,6 @@ import dev.signalbox.server.service.secret.SecretStores;
 import java.security.cert.CertificateException;
 import java.util.Optional;
 
-/** The API calls that configure external secret stores. */
 public record StoreService(AuthStore store) {
   private static final String VAULT = "vault";
   private static final String AWS = "aws";

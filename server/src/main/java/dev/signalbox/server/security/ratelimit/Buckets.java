@@ -8,9 +8,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
-/** The token buckets that are not full. Thread-safe. */
+/** The rate limiter's token buckets. Full buckets are discarded. Thread-safe. */
 final class Buckets {
-  /** Beyond this number, further owners share one bucket for each budget and rate. */
+  /** Beyond this many buckets, new callers share one bucket per kind of limit and rate. */
   static final int BUCKETS_MAX = 100_000;
 
   private static final long PRUNE_NS = 10_000_000_000L;

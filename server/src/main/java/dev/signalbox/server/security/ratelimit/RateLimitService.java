@@ -18,7 +18,6 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 
-/** The API calls for rate limits. */
 public record RateLimitService(AuthStore store) {
   private static final int OVERRIDES_MAX = 1_000;
   private static final Pattern CALLER = Pattern.compile("[^\\p{C}]{1,320}");
@@ -98,7 +97,7 @@ public record RateLimitService(AuthStore store) {
     return rate;
   }
 
-  /** The default shows every rate in effect, and an override only its own. */
+  /** Lists all effective rates for the default entry, but only overridden rates for a caller. */
   private static CallerLimits limits(AuthState state, String caller) {
     Function<Budget, String> text =
         budget ->

@@ -149,7 +149,7 @@ public final class RateLimiter implements Throttle, CallObserver {
       return Optional.empty();
     }
     Caller caller = call.caller();
-    // The pieces of an upload count as reads, so that one submission costs one change.
+    // Upload chunks count as reads, so that a submission with files counts as one write.
     Budget budget = call.kind() == CallKind.CHANGE ? Budget.CHANGES : Budget.READS;
     Rate rate = RateLimit.effective(now, caller.name(), budget);
     return rate.isUnlimited()
@@ -157,7 +157,10 @@ public final class RateLimiter implements Throttle, CallObserver {
         : Optional.of(new Buckets.Key(budget, owner(call, now), rate));
   }
 
-  /** Names of API tokens are not unique, and one team must not use up the budget of another. */
+  /**
+   * Identifies whose bucket to charge. API tokens use their id, because names are not unique and
+   * one team must not use up another's limit.
+   */
   private String owner(Dispatcher.Call call, AuthState now) {
     Caller caller = call.caller();
     if (caller.kind() == Caller.Kind.ANONYMOUS) {

@@ -20,9 +20,7 @@ import java.text.ParseException;
 final class Envelopes {
   private Envelopes() {}
 
-  /**
-   * @param publicKey as in the server's identity
-   */
+  /** @param publicKey the receiving server's public key, in Base64 */
   static String seal(byte[] keys, String publicKey) {
     try {
       var envelope =

@@ -89,7 +89,7 @@ public final class KeyRotation {
         .build();
   }
 
-  /** The members, running or not, unless they are revoked. */
+  /** The identities of all non-revoked servers in the cluster, running or not. */
   private Stream<NodeIdentity> servers() {
     AuthState state = store.now();
     return group
@@ -114,7 +114,10 @@ public final class KeyRotation {
     }
   }
 
-  /** Completes what a crash, or a change at the moment of a rotation, has left undone. Blocks. */
+  /**
+   * Finishes key distribution and re-encryption that a crash or concurrent change left undone.
+   * Blocks.
+   */
   public void round() {
     Optional<SecretKeyRing> ring = keys.ring();
     if (ring.isEmpty() || keys.open(ring.get()).isEmpty() || group.leader().isEmpty()) {
@@ -131,7 +134,10 @@ public final class KeyRotation {
     }
   }
 
-  /** Returns whether there was anything to do. A value that changes meanwhile is not replaced. */
+  /**
+   * Re-encrypts secrets that use an old key, and returns whether there were any. Skips secrets that
+   * change concurrently.
+   */
   private boolean reencrypt(SharedValues values, int generation) {
     List<SharedValue> due =
         values.all().stream().filter(value -> Reencryption.isDue(value, generation)).toList();

@@ -24,15 +24,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This server's copy of the keys that encrypt secrets. It reads them from its own envelope in the
- * state, so a key is available as soon as anything that it encrypts is. Thread-safe.
+ * This server's copy of the keys that encrypt secrets. The replicated state holds them, encrypted
+ * for each server, so a key is available as soon as any secret that uses it. Thread-safe.
  */
 public final class SecretKeys implements SecretSeal.Keys {
   static final int KEY_BYTES = 32;
 
   private static final Logger LOG = LoggerFactory.getLogger(SecretKeys.class);
 
-  /** The keys decrypted from a ring: all keys from generation 1, or none. */
+  /** A key ring with its decrypted keys, concatenated; empty if this server cannot decrypt them. */
   private record Opened(SecretKeyRing ring, ByteString keys) {}
 
   private final byte[] clusterKey;
@@ -68,7 +68,7 @@ public final class SecretKeys implements SecretSeal.Keys {
                 keys.substring((generation - 1) * KEY_BYTES, generation * KEY_BYTES).toByteArray());
   }
 
-  /** All keys from generation 1, concatenated. */
+  /** All keys created by rotations, concatenated. Excludes the original cluster key. */
   public ByteString rotated() {
     return ring().map(this::require).orElse(ByteString.EMPTY);
   }

@@ -26,7 +26,10 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
 
-/** Shows and maintains the cluster. Each call may block, and returns the cluster as it is then. */
+/**
+ * The API calls for cluster status and maintenance. Each may block, and returns the resulting
+ * status.
+ */
 public record ClusterService(
     ReplicatedState replica,
     Proposals proposals,

@@ -96,7 +96,7 @@ public record DataSourceService(
   private static String editable(Caller caller, String given) {
     String name = FullName.in(FullName.DEFAULT, given);
     if (!FullName.is(name)) {
-      // Not quoted, because it may be a URL with a password.
+      // The error omits the name, because it may be a URL with a password.
       throw invalid("write the name as NAME or NAMESPACE/NAME, with letters, digits, _ - and .");
     }
     Roles.require(caller, Role.EDITOR, name);

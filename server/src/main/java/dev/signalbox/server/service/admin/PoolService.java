@@ -33,7 +33,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** Sets, lists and deletes pools. */
 public record PoolService(ReplicatedState replica, Proposals proposals) {
   public void register(OperationTable table) {
     table.blocking(LimitServiceGrpc.getSetPoolMethod(), this::set);

@@ -27,7 +27,6 @@ public final class AlertSender {
   /** The limit per channel. Beyond it, the oldest partly delivered e-mail is dropped. */
   private static final int DELIVERIES_MAX = 100;
 
-  /** What the sender needs of the replica. */
   public interface Port {
     boolean leads();
 
@@ -92,7 +91,7 @@ public final class AlertSender {
     private final String name;
     private final NavigableMap<Long, Delivery> deliveries = new TreeMap<>();
 
-    /** While it is set, the deliveries belong to the thread that sends or reports. */
+    /** While true, only the background thread that sends or reports may access the deliveries. */
     private volatile boolean busy;
 
     ChannelQueue(String name) {
@@ -152,7 +151,8 @@ public final class AlertSender {
       if (delivery == null) {
         return Optional.empty();
       }
-      // A partial delivery stays pending, and so survives a restart, until it delays another alert.
+      // A partly delivered e-mail stays pending, to survive a restart, until another alert is
+      // waiting.
       if (delivery.isPartial() && !box.gathering().isEmpty()) {
         return Optional.of(new AlertCommand.AlertTried(name, number, ""));
       }

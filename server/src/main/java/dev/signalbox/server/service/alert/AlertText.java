@@ -40,8 +40,8 @@ final class AlertText {
   }
 
   /**
-   * For a receiver that has rejected the full message: nothing that a task has written, and no
-   * links, which a spam filter may have objected to.
+   * Builds the fallback for a rejected message. It omits task output and links, which may have
+   * triggered a spam filter.
    */
   static AlertMessage withoutDetails(String channel, Digest digest) {
     List<Incident> bare = digest.incidents().stream().map(AlertText::withoutDetail).toList();
@@ -76,10 +76,10 @@ final class AlertText {
     return channel + "-" + digest.number();
   }
 
-  /** Details are shortened first. If that is not enough, fewer incidents are listed. */
+  /** Ever shorter versions of the alert: first with shorter details, then with fewer incidents. */
   private static Stream<String> texts(Digest digest, String uiUrl) {
     int kinds = AlertEvent.values().length;
-    // Each step omits one incident, of the last kind among those that have the most.
+    // Each step lowers the limit for one kind of incident, in turn, starting with the last kind.
     return Stream.concat(
         IntStream.of(Integer.MAX_VALUE, 400, 300, 200, 150, 100, DETAIL_CHARS_MIN)
             .mapToObj(chars -> text(digest, _ -> Digest.OF_A_KIND_MAX, chars, uiUrl)),

@@ -18,7 +18,7 @@ public record Answer(Result result, String text, Duration retryAfter, List<Strin
     TAKEN,
     /** Not accepted, for a reason that does not depend on the content. */
     FAILED,
-    /** HTTP 403, which can mean wrong credentials or a firewall that dislikes the content. */
+    /** HTTP 403, which can mean wrong credentials or a firewall that blocks the content. */
     FORBIDDEN,
     /** Rejected for its content. Sending the same content again is pointless. */
     REJECTED

@@ -8,8 +8,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Request bodies for chat services. An alert quotes a task's stderr, so each body keeps its service
- * from reading mentions or links into the text, and stays within the service's size limit.
+ * Builds request bodies for chat services, within their size limits. Alerts quote a task's stderr,
+ * so mentions and links in that text are disabled.
  */
 final class ChatPayloads {
   /** Slack's recommended maximum. It splits or truncates longer messages. */
@@ -23,7 +23,9 @@ final class ChatPayloads {
 
   private static final String ZERO_WIDTH_SPACE = "\u200b";
 
-  /** Slack ignores these, but Mattermost and others that accept its format do not. */
+  /**
+   * Mentions and Markdown links. Slack ignores them, but Mattermost and similar services do not.
+   */
   private static final Pattern MENTION_OR_LINK =
       Pattern.compile("(?<![\\p{L}\\p{N}])@|@(?=everyone|here)|](?=\\()");
 

@@ -14,7 +14,7 @@ final class Delivery {
 
   private static final Duration FIRST_RECIPIENT_PAUSE = Duration.ofMinutes(1);
 
-  /** RFC 5321, 4.5.4.1 asks for at least four to five days. */
+  /** How long to retry a recipient. RFC 5321, 4.5.4.1 asks for at least four to five days. */
   private static final Duration RECIPIENT_TIME_MAX = Duration.ofDays(5);
 
   private final String channel;
@@ -142,7 +142,7 @@ final class Delivery {
     }
   }
 
-  /** Gives up. The log gets the text, so that the alert is not lost altogether. */
+  /** Abandons the delivery, and logs the alert's text so that it is not lost entirely. */
   void drop() {
     counts.dropped().increment();
     LOG.error(

@@ -48,7 +48,7 @@ final class Mailer {
     properties.put("mail.smtp.connectiontimeout", CONNECT_TIMEOUT_MS);
     properties.put("mail.smtp.timeout", (int) timeout.toMillis());
     properties.put("mail.smtp.quitwait", false);
-    // One mailbox that was closed must not silence the channel for everybody else.
+    // One invalid address must not prevent delivery to the other recipients.
     properties.put("mail.smtp.sendpartial", true);
     session = Session.getInstance(properties);
   }

@@ -75,7 +75,6 @@ public final class Receivers {
     return uiUrl.get();
   }
 
-  /** The names of the channels. */
   public Set<String> names() {
     return configs.keySet();
   }
@@ -132,7 +131,6 @@ public final class Receivers {
     }
   }
 
-  /** Posts one event, and waits for the answer. */
   public Answer sendLineage(OpenLineageConfig config, Map<String, Object> event)
       throws InterruptedException {
     try {

@@ -12,7 +12,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Converts child tasks to API messages. */
+/** Converts child tasks (steps that a task reports, such as dbt models) to API messages. */
 public final class ChildMessages {
   private ChildMessages() {}
 

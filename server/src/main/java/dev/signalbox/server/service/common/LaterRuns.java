@@ -29,7 +29,9 @@ import java.util.function.UnaryOperator;
  * history, so it also knows the runs of earlier releases.
  */
 public final class LaterRuns {
-  /** How many of a job's newest retries or backfill runs are searched for a failure's repair. */
+  /**
+   * How many of a job's newest retries or backfill runs are searched for one that fixed a failure.
+   */
   private static final int RETRIES_MAX = 10_000;
 
   /** The search limit for runs other than retries and backfills, which can be very numerous. */
@@ -60,7 +62,7 @@ public final class LaterRuns {
     this.currentName = currentName;
   }
 
-  /** The latest other runs that descend from the same first run, oldest first. */
+  /** The latest other runs in this run's tree of retries, oldest first. */
   public List<Run> family(Run run) {
     RunId first = run.id();
     for (RunId before = run.submission().origin().retried(); before != null; ) {
@@ -104,7 +106,7 @@ public final class LaterRuns {
     return new Repairs();
   }
 
-  /** Finds out whether later runs have repaired a failed run. */
+  /** Determines whether a later run has completed what a failed run left undone. */
   public final class Repairs {
     private record Listing(String job, Set<Cause> causes) {}
 
@@ -112,7 +114,7 @@ public final class LaterRuns {
 
     private Repairs() {}
 
-    /** Returns the message with the fields of its {@link Repair}. */
+    /** Adds to the API message which later run, if any, has fixed or superseded this failed run. */
     public dev.signalbox.api.v1.Run addTo(dev.signalbox.api.v1.Run message, Work work) {
       if (!Repair.appliesTo(work)) {
         return message;

@@ -103,7 +103,7 @@ public final class ListQueries {
     return states.isEmpty() && !request.getError().isEmpty() ? Set.of(RunState.FAILED) : states;
   }
 
-  /** The causes to list. Naming the cause "session" also includes interactive sessions. */
+  /** Parses the filter on what started a run. Interactive sessions are listed only on request. */
   private static Set<Cause> causes(ListRequest request) {
     Set<Cause> causes =
         choices(
@@ -143,7 +143,7 @@ public final class ListQueries {
     return new NameFilter(Set.of(FullName.namespace(named)), name, search);
   }
 
-  /** The filter for all that belongs to a namespace; for everything if none is given. */
+  /** Validates a namespace and returns the name filter "NAMESPACE/", or empty to match all. */
   public static String namespace(String value) {
     if (!value.isEmpty() && !Bounds.isName(value)) {
       throw ApiErrors.badRequest("namespace " + Quoting.quote(value) + " is not a valid name");

@@ -3,7 +3,7 @@ package dev.signalbox.server.service.common;
 import dev.signalbox.server.raft.replica.ReplicatedState;
 import dev.signalbox.server.rpc.ApiErrors;
 
-/** For a handler whose response shows the result of its own command. */
+/** Lets a handler read its own write before it responds. */
 public final class OwnWrites {
   private OwnWrites() {}
 

@@ -19,11 +19,11 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** Checks a caller's role for things that have a full name. See docs/operations/roles.md. */
+/** Checks a caller's role for namespaced objects. See docs/operations/roles.md. */
 public final class Roles {
   private Roles() {}
 
-  /** Whether nothing is hidden from the caller. Always true in an open cluster. */
+  /** Whether the caller may view all namespaces. Always true without authentication. */
   public static boolean seesAll(Caller caller) {
     return caller.grants().allowsEverywhere(Role.VIEWER);
   }
@@ -119,7 +119,10 @@ public final class Roles {
                 edge.job() + " uses the dataset " + edge.dataset()));
   }
 
-  /** The names that a list returns, given its filter as {@link FullName#matches} takes it. */
+  /**
+   * Selects the names that match the filter ({@link FullName#matches}) and are visible to the
+   * caller.
+   */
   public static Predicate<String> listed(Caller caller, String filter) {
     if (!filter.isEmpty()) {
       require(caller, Role.VIEWER, filter);

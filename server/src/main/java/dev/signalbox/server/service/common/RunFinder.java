@@ -69,7 +69,10 @@ public record RunFinder(ReplicatedState replica, RunHistory history, TokenCodec 
     return run;
   }
 
-  /** The run with its assets, which a stored run of a registered job only refers to. */
+  /**
+   * Loads the job's files (assets) into the run. A stored run of a registered job has only a
+   * reference to them.
+   */
   public Run withAssets(Run run) {
     Run whole = history.withAssets(run);
     if (!Assets.areWhole(whole.spec())) {
@@ -100,7 +103,7 @@ public record RunFinder(ReplicatedState replica, RunHistory history, TokenCodec 
     return run;
   }
 
-  /** From memory; never blocks. */
+  /** Finds a live run in memory. Never blocks. */
   public Optional<Run> live(Caller caller, RunReference reference) {
     return replica
         .live(reference.run())

@@ -47,7 +47,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Converts runs to API messages. */
 public final class RunMessages {
   /** Above this many attempts in a run, each task lists only its latest ones. */
   private static final int ATTEMPTS_MAX = 5_000;
@@ -95,7 +94,9 @@ public final class RunMessages {
     return whole.getSerializedSize() <= RESPONSE_BYTES_MAX ? whole : without;
   }
 
-  /** The job as submitted, because expanding a task drops its loop and condition. */
+  /**
+   * Renders the job as submitted, because the run's expanded tasks lack their loops and conditions.
+   */
   private static String definition(Run run) {
     JobSpec job = run.submission().spec();
     List<TaskSpec> nested =
@@ -107,7 +108,10 @@ public final class RunMessages {
     return JobWriter.definition(job.withTasks(own), run.submission().priority(), nested);
   }
 
-  /** Secrets are stored as references, so only a data source and a literal login need hiding. */
+  /**
+   * Hides data source passwords and a literal container registry login. Other secrets are only
+   * references.
+   */
   public static TaskSpec redacted(TaskSpec task) {
     TaskSpec shown = Datasource.map(task, SecretSeal::shown);
     String login = task.env().get(Container.LOGIN_VARIABLE);
@@ -286,8 +290,8 @@ public final class RunMessages {
   }
 
   /**
-   * Converts a state change. Only the last change of a run, task or attempt has its message and
-   * code.
+   * Converts a state change to a response. The message and exit code are set only if the run, task
+   * or attempt is still in that state.
    */
   public static Response change(Run run, Change change) {
     StatusChange.Builder status =

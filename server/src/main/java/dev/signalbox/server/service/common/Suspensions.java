@@ -5,8 +5,8 @@ import java.io.IOException;
 import java.util.function.Predicate;
 
 /**
- * Access to the suspension of runs. It is stored only in their Argo workflows, so Argo's tools and
- * ours cannot disagree.
+ * Reads and sets whether a run is suspended. This is stored only in the run's Argo workflow, so
+ * Argo's tools and ours cannot disagree.
  * @param suspended reads from memory
  */
 public record Suspensions(Setter setter, Predicate<RunId> suspended) {

@@ -41,7 +41,7 @@ record DatasetMessages(Caller caller, Datasets datasets, Lineage lineage) {
         || lineage.ofDataset(name).findAny().isPresent();
   }
 
-  /** The visible names that follow this one, in order. */
+  /** The dataset names that sort after this one and are visible to the caller, in order. */
   Stream<String> namesAfter(String name) {
     return Stream.of(
             datasets.after(name).map(Dataset::name),

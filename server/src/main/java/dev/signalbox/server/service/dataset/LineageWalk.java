@@ -93,7 +93,7 @@ final class LineageWalk {
       }
       level = next;
     }
-    // Neither direction visits an edge from an upstream node directly to a downstream one.
+    // Adds direct edges from upstream to downstream nodes, which neither search has visited.
     for (Node node :
         distances.entrySet().stream()
             .filter(each -> directions.size() > 1 && each.getValue() < 0)

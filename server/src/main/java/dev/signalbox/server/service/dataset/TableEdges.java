@@ -19,8 +19,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The lineage from table to table. A table's inputs are those that dbt has reported, or else what
- * the tasks that write it read.
+ * Table-to-table lineage. A table's inputs are those that dbt reported, or else the tables read by
+ * the tasks that write it.
  */
 final class TableEdges {
   private final Lineage lineage;

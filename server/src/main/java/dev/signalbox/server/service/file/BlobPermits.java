@@ -17,28 +17,30 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 
 /**
- * Decides who may read or use a blob. Blobs belong to no namespace, so a caller needs a permit: a
- * signature of the blob and the caller, which any server can verify. A caller gets one with a run
- * or job that has the blob, or by uploading the blob.
- *
- * <p>An upload skips data that the cluster already has, so finishing one proves nothing. The server
- * then requests sample chunks through the ordinary upload protocol, and compares them with the
- * stored blob. The position in that proof is signed, and travels in the field {@code server}.
+ * Controls access to blobs (file archives stored by hash). Blobs have no namespace, so a caller
+ * needs a permit: a signature over the blob and the caller, which any server can verify. A permit
+ * comes with a run or job that has the blob, or from uploading it.
+ * <p>An upload skips data that the cluster already has, so it does not prove possession. The server
+ * therefore requests sample chunks through the upload protocol, and compares them with the stored
+ * blob. The progress of this check is signed, and sent in the {@code server} field.
  */
 public record BlobPermits(BlobPort blobs, TokenCodec keys) {
-  /** Marks a proof in the {@code server} field. No server id contains a colon. */
+  /**
+   * Prefixes the {@code server} field while an uploader proves that it has the blob's content. No
+   * server id contains a colon.
+   */
   private static final String PROOF = "proof:";
 
   private static final int CHUNK_BYTES = BlobPort.WRITE_BYTES_MAX;
 
-  /** A blob with fewer chunks is compared completely. */
+  /** How many chunks of an upload are compared with the stored blob; all, if it has fewer. */
   private static final int SAMPLES = 32;
 
   private static boolean needsNone(Caller caller) {
     return Roles.seesAll(caller) || caller.kind() == Caller.Kind.WORKER;
   }
 
-  /** The message of a blob that the caller may read. */
+  /** Builds the blob's API message, with a signed permit that lets the caller read it. */
   public dev.signalbox.api.v1.Blob issue(Caller caller, Blob blob) {
     return BlobMessages.of(blob).toBuilder().setPermit(permit(caller, blob)).build();
   }
@@ -116,7 +118,7 @@ public record BlobPermits(BlobPort blobs, TokenCodec keys) {
         .build();
   }
 
-  /** Covers the caller's roles, so that a permit ends when they change. */
+  /** The signature includes the caller's roles, so that it becomes invalid when they change. */
   private String sign(String purpose, Caller caller, Blob blob) {
     return keys.sign(
         String.join(

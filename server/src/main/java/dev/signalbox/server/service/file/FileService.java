@@ -48,7 +48,7 @@ public record FileService(
     RunFinder runs, BlobPermits permits, Supplier<Cache<Blob, SortedMap<String, Long>>> indexes) {
   private static final int PAGE_BYTES_MAX = 1024 * 1024;
 
-  /** Listing an archive may take calls to another server. */
+  /** Limits the archives per page, because listing each may need calls to another server. */
   private static final int PAGE_ARCHIVES_MAX = 200;
 
   private static final long INDEX_BYTES_MAX = 32 << 20;

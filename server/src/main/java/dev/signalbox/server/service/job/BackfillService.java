@@ -108,7 +108,7 @@ public record BackfillService(ReplicatedState replica, JobService jobs, RunHisto
           .build();
     }
     if (order.ticks().isEmpty()) {
-      // A repeated request finds nothing left, because its own runs have started.
+      // A repeated request finds no times left to run, so return the backfill that it started.
       return replica
           .backfills()
           .ofRequest(order.requestId())

@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Adds one task's child tasks and their sources to a run's graph. The first children depend on the
- * task's dependencies, and the task depends on the last children.
+ * Adds a task's children (reported steps, such as dbt models) and their sources to a run's graph.
+ * The first children depend on the task's dependencies, and the task depends on the last children.
  */
 final class ChildGraph {
   private static final int TASK_NEEDS_MAX = 10;

@@ -93,7 +93,7 @@ record DatasetWarnings(Caller caller, State state) {
         : Optional.empty();
   }
 
-  /** Names the jobs of these edges, if there are some and none of them produces. */
+  /** Lists a dataset's consumer jobs, if it has some but no producer. */
   private Optional<String> consumers(List<DatasetEdge> edges) {
     if (edges.isEmpty() || edges.stream().anyMatch(DatasetWarnings::produces)) {
       return Optional.empty();

@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** Builds the diff of two job definitions for the API. */
 public final class Diffs {
   private static final int CONTEXT_LINES = 3;
   private static final int LINES_MAX = 5_000;

@@ -58,7 +58,7 @@ public final class Documents {
     List<Problem> problems = new ArrayList<>();
     String name = FullName.in(FullName.DEFAULT, document.getName());
     if (!name.isEmpty()) {
-      // A namespace alone is enough for a document that has a name.
+      // "NAMESPACE/" alone is valid, because the document can supply the job's name.
       SpecCheck.fullName("document.name", name.endsWith("/") ? name + "job" : name)
           .ifPresent(problems::add);
     }
@@ -221,7 +221,7 @@ public final class Documents {
     return files;
   }
 
-  /** Whether a version is known to have just the files that came with a document. */
+  /** Whether the job version is known to have exactly the files sent with the document. */
   static boolean hasAssets(JobVersion version, JobDocument document) {
     return !document.hasAssetArchive()
         && version.assets().archive().isEmpty()

@@ -104,14 +104,18 @@ final class Downstream {
     return ticks;
   }
 
-  /** The past times of the schedule that need any of the upstream times, which are sorted. */
+  /**
+   * The schedule's past times that depend on any of the {@code upstream} times, which must be
+   * sorted.
+   */
   private List<Tick> touched(Schedule schedule, List<Tick> upstream, boolean byDataset) {
     Schedule past = schedule.withPast();
     ScheduleTimes times = new ScheduleTimes(beforeStart ? past.withoutStart() : past);
     List<Tick> touched = new ArrayList<>();
     Deque<Tick> open = new ArrayDeque<>(upstream);
     long afterMs = Math.min(upstream.getFirst().timeMs(), upstream.getFirst().fromMs()) - 1;
-    // A window that is shifted forward ends after its scheduled time.
+    // Start the search earlier, because a data window shifted forward ends after its scheduled
+    // time.
     afterMs -=
         times.after(afterMs, 1).ticks().stream()
             .mapToLong(tick -> 2 * (tick.needsUntilMs() - tick.timeMs()))

@@ -40,7 +40,7 @@ final class DiskFormat implements AutoCloseable {
     return level.has(Feature.RECORDED_LEVEL) ? level.number() : VERSION;
   }
 
-  /** Returns whether the version had to be raised. */
+  /** Raises the format version to what the feature level needs. Returns whether it changed. */
   synchronized boolean require(FeatureLevel level) throws IOException {
     if (versionAt(level) <= version) {
       return false;

@@ -57,9 +57,9 @@ final class FollowerAppends {
   }
 
   /**
-   * Fails a successful reply if the entries are not flushed, or the term has changed. They may
-   * still be queued from this server's own leadership. A vote cast during the append did not count
-   * them, so the old leader must not count them either.
+   * Turns a successful reply into a failure in two cases. The entries may be unflushed, if still
+   * queued from when this server was the leader. Or the term has changed: a vote cast during the
+   * append ignored the entries, so the old leader must not count them either.
    */
   private AppendEntriesReplyProto verified(
       AppendEntriesRequestProto request, AppendEntriesReplyProto reply) {

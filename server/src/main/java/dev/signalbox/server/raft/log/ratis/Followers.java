@@ -41,13 +41,13 @@ final class Followers {
 
   private final Map<RaftPeerId, Position> positions = new ConcurrentHashMap<>();
 
-  /** The latest leadership check when each follower was last sent a request. */
+  /** For each follower, the latest leadership check number at the time of its last request. */
   private final Map<RaftPeerId, Long> asked = new ConcurrentHashMap<>();
 
   private final LeadershipChecks checks;
   private volatile long applied = -1;
 
-  /** The last entry whose commit notice must not wait any longer. */
+  /** The highest log index whose commit must be announced to followers without delay. */
   private final AtomicLong due = new AtomicLong(-1);
 
   private final Executor delayed;
@@ -123,12 +123,12 @@ final class Followers {
     appenders.values().forEach(this::heartbeatIfDue);
   }
 
-  /** Marks an entry whose commit notice is sent as soon as it has been {@link #applied}. */
+  /** Announces this entry's commit to the followers as soon as it has been {@link #applied}. */
   void urgent(long index) {
     due.accumulateAndGet(index, Math::max);
   }
 
-  /** Called before each request is sent. Returns its number for {@link #accepted}. */
+  /** Called before sending a request. Returns the leadership check number for {@link #accepted}. */
   long sending(RaftPeerId follower) {
     long number = checks.latest();
     asked.put(follower, number);
@@ -161,7 +161,7 @@ final class Followers {
     }
   }
 
-  /** A follower whose append was still in flight at the commit needs its notice now. */
+  /** Handles an append reply, and announces any commit that happened while it was in flight. */
   void appended(
       RaftPeerId follower, AppendEntriesRequestProto sent, AppendEntriesReplyProto reply) {
     LogAppender appender = appenders.get(follower);
@@ -173,8 +173,8 @@ final class Followers {
   }
 
   /**
-   * Sends a heartbeat for a commit notice or a leadership check, unless entries are about to carry
-   * it. Ratis sends a triggered heartbeat instead of entries, so constant reads would block writes.
+   * Sends a heartbeat to announce a commit or confirm leadership, unless an append is about to do
+   * so. Ratis sends a triggered heartbeat instead of entries, so constant reads would block writes.
    */
   private void heartbeatIfDue(LogAppender appender) {
     RaftPeerId follower = appender.getFollowerId();

@@ -41,7 +41,6 @@ public final class FsyncMetrics extends MetricRegistries {
       new DurationHistogram(
           0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 10);
 
-  /** The fsyncs of this JVM's log. */
   public static DurationHistogram fsyncs() {
     return ((FsyncMetrics) MetricRegistries.global()).fsyncs;
   }

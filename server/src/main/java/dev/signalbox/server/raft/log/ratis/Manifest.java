@@ -21,7 +21,7 @@ final class Manifest {
   private static final String FIRST_LINE = "signalbox-snapshot 1";
   private static final int CHUNK_BYTES = 1 << 18;
 
-  /** Marks links to history files in older snapshots. Those files verify themselves. */
+  /** Replaces the checksum of linked history files in older snapshots; they verify themselves. */
   private static final String NO_CHECKSUM = "-";
 
   private Manifest() {}

@@ -67,7 +67,7 @@ public final class MemberRpc implements RpcType {
     return parameters;
   }
 
-  /** Answers what another member's {@link Rpc} has sent. */
+  /** Handles a Raft request from another member's {@link Rpc}. */
   static byte[] answer(RatisMember node, byte[] request) throws IOException {
     RaftServer server = node.server();
     if (request.length == 0 || request[0] < 0 || request[0] >= Kind.values().length) {

@@ -28,7 +28,6 @@ public final class NoJmx extends MBeanServerBuilder {
     }
   }
 
-  /** The action to run while JMX is disabled. */
   @FunctionalInterface
   interface Starting<E extends Exception> {
     void run() throws E;

@@ -36,7 +36,6 @@ final class RaftThreads {
     closing = true;
   }
 
-  /** Creates a single-threaded scheduler for background work. */
   static ScheduledThreadPoolExecutor daemon(String name) {
     return new Scheduler(name);
   }
@@ -46,7 +45,7 @@ final class RaftThreads {
     T run() throws IOException;
   }
 
-  /** Runs the action in the group and waits for it. */
+  /** Runs the action on a new thread in the Raft thread group, and waits for it. */
   <T> T call(Action<T> action) throws IOException {
     CompletableFuture<T> result = new CompletableFuture<>();
     Thread.ofPlatform()

@@ -38,9 +38,7 @@ final class RatisGroup implements Group {
   /** Caches the members of an immutable configuration, because nearly every call needs them. */
   private record Converted(RaftConfiguration group, Members members) {}
 
-  /**
-   * @param node the open server, null while there is none
-   */
+  /** @param node supplies the Ratis server, or null while the log is not open */
   RatisGroup(String self, Supplier<@Nullable RatisMember> node) {
     this.self = self;
     this.node = node;
@@ -186,7 +184,7 @@ final class RatisGroup implements Group {
     long own = open.division().getRaftLog().getFlushIndex();
     List<Progress> all = new ArrayList<>(List.of(new Progress(self, own, 0)));
     List<ServerRpcProto> others = info.getRoleInfoProto().getLeaderInfo().getFollowerInfoList();
-    // Null at the moment in which this member ceases to lead.
+    // Null if this member has just lost leadership.
     long @Nullable [] indexes = info.getFollowerMatchIndices();
     if (indexes == null) {
       return all;

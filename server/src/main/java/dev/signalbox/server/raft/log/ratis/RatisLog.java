@@ -381,7 +381,7 @@ public final class RatisLog implements Log {
   }
 
   private void fail(Throwable cause) {
-    // The server logs the cause.
+    // Omits the cause, which the server logs when the failed future completes.
     LOG.error("event=log_failed applied_index={}", appliedIndex);
     state = State.FAILED;
     leading = false;

@@ -73,7 +73,6 @@ final class RatisMember {
     this.appends = new FollowerAppends(server, division);
   }
 
-  /** The dependencies of a Raft server instance. */
   record Wiring(
       RatisConfig config,
       Applier applier,
@@ -177,7 +176,6 @@ final class RatisMember {
         GROUP, config.membership().founders().stream().map(RatisGroup::peer).toList());
   }
 
-  /** Whether this member is the only voter. */
   private static boolean votesAlone(RatisConfig config) throws IOException {
     return voters(config).equals(List.of(config.membership().self()));
   }

@@ -20,7 +20,9 @@ final class Relocations {
     return moves.isEmpty();
   }
 
-  /** A move ends when the configuration gets another address for its member. */
+  /**
+   * Returns the member's new address, until the stored Raft configuration changes for that member.
+   */
   String resolve(String member, String stored) {
     Move move = moves.get(member);
     if (move == null) {

@@ -167,7 +167,10 @@ final class SegmentCheck {
     return new End(next, term);
   }
 
-  /** A file that was being created has part of its header, or zeros; Ratis deletes such a file. */
+  /**
+   * Accepts an open segment with a partial header or only zeros, as a crash during its creation
+   * leaves. Ratis deletes such a file.
+   */
   private static long checkHeaderless(Segment segment, ByteBuffer bytes) throws IOException {
     if (segment.open() && SegmentRecord.headerBegun(bytes)) {
       return segment.start;

@@ -20,7 +20,7 @@ record SegmentRecord(long term, long index, int end) {
   static final int FILE_HEADER_BYTES = FILE_HEADER.length;
   private static final int BODY_BYTES_MAX = Log.ENTRY_BYTES_MAX + (1 << 20);
   private static final int CRC_BYTES = 4;
-  // The first fields of a LogEntryProto: number << 3, as varints.
+  // Protobuf tags (field number << 3) of the first two fields of a LogEntryProto.
   private static final int TERM_TAG = 1 << 3;
   private static final int INDEX_TAG = 2 << 3;
 
@@ -86,7 +86,7 @@ record SegmentRecord(long term, long index, int end) {
       CodedInputStream in = CodedInputStream.newInstance(body);
       in.readTag();
       long term = in.readUInt64();
-      // Absent means 0: the very first entry.
+      // Protobuf omits the index field when it is 0, as in the log's first entry.
       long index = in.isAtEnd() || in.readTag() != INDEX_TAG ? 0 : in.readUInt64();
       return new SegmentRecord(term, index, end);
     } catch (IOException impossible) {

@@ -13,7 +13,6 @@ final class SnapshotTrigger {
   private boolean segmentsDone;
   private long notBeforeNs;
 
-  /** A monotonic clock. */
   interface Clock {
     long nanoTime();
   }

@@ -105,7 +105,8 @@ final class Snapshotter {
     try {
       long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(CLOSE_WAIT_SECONDS);
       while (!thread.awaitTermination(100, TimeUnit.MILLISECONDS)) {
-        // On a full disk the writer would wait for the history, which waits for space.
+        // Give up on a full disk: the snapshot waits for the run history's flush, which needs
+        // space.
         if (!gate.fits(0) || System.nanoTime() - deadlineNs > 0) {
           LOG.warn("event=snapshot_abandoned");
           thread.shutdownNow();
