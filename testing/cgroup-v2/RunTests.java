@@ -7,7 +7,7 @@ import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 
-/** Runs ServiceCgroupTest in the guest. A skipped test counts as a failure. */
+/** Runs ServiceCgroupTest inside the test VM. A skipped test counts as a failure. */
 final class RunTests implements TestExecutionListener {
   public static void main(String[] arguments) {
     String cgroups = Cgroups.find().description();

@@ -23,7 +23,7 @@ final class ServiceCgroupTest extends CgroupLimitsTest {
     AttemptKey earlier = start(grows.formatted(flag), Map.of("memory", "100MiB"));
     recorder.awaitBytes(earlier, 1);
 
-    // The same as the units' ExecStopPost.
+    // Disable the controllers, as ExecStopPost does in the systemd units.
     Files.writeString(SERVICE.resolve("cgroup.subtree_control"), "-cpu -memory -pids");
 
     String limit = "cat /sys/fs/cgroup$(cut -d: -f3 /proc/self/cgroup)/memory.max";

@@ -24,8 +24,9 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 
 /**
- * An interactive session: runs each {@link SqlMessage} from the program's input on its connection.
- * A failed statement does not end the session. All output of a statement precedes its end frame.
+ * An interactive session: runs each {@link SqlMessage} from the input on one connection. A failed
+ * statement does not end the session. All output of a statement precedes the record that reports
+ * its end.
  */
 final class SqlSession {
   /**
@@ -98,7 +99,7 @@ final class SqlSession {
     }
   }
 
-  /** The next statement; empty at the end of the input, or of the program. */
+  /** Waits for the next statement; empty if the input ends or the program is cancelled. */
   private Optional<String> take() {
     while (true) {
       try {
@@ -157,7 +158,7 @@ final class SqlSession {
     }
   }
 
-  /** Empty if there is nothing but a comment. */
+  /** Parses the text as one statement; empty if it has only comments. */
   private static Optional<Statement> statement(Database database, String text, int number)
       throws RejectedException {
     SplitProgram split = Splitter.split(text, database.dialect());
@@ -174,7 +175,7 @@ final class SqlSession {
         .map(one -> new Statement(number, one.kind(), one.part(), one.body(), one.data()));
   }
 
-  // ---- the thread that reads -----------------------------------------------------------------
+  // The methods below run on the thread that reads the input.
 
   private void readAll() {
     try {

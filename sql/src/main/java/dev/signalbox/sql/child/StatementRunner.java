@@ -105,16 +105,16 @@ final class StatementRunner {
     }
     copy.read(
         database, statement, rows -> CopiedOutputs.remove(rows, taskOutputs, statement.body().text()));
-    // The copy reports its rows when it has committed.
+    // No row count yet: the copy task reports it after committing to the target.
     return -1;
   }
 
-  /** Sets the parsed extended statements for the SQL text that runs next. */
+  /** Sets the parsed extended statements (TO TRAIN etc.) of the SQL text that runs next. */
   void use(ExtendedStatements statements) {
     extended = statements;
   }
 
-  /** Sends the rows of the statement with this number to the copy. */
+  /** Redirects the rows of the statement with this number to {@code target}. */
   void copyTo(Copy target, int statement) {
     copy = target;
     copiedStatement = statement;
@@ -155,8 +155,8 @@ final class StatementRunner {
   }
 
   /**
-   * Runs a diagnostic query and returns its error; empty if it succeeds or fails for another
-   * reason.
+   * Runs a diagnostic query and returns its error; empty if it succeeds, or if it fails only
+   * because the transaction was aborted.
    */
   private Optional<Failure> reason(String asking) {
     try (java.sql.Statement run = database.statement(asking)) {
@@ -222,7 +222,7 @@ final class StatementRunner {
         }
       }
     }
-    // A statement that fails before its first row has written nothing.
+    // Fetch a row before writing the header, so that an early failure leaves no output.
     boolean more = rows.next();
     hasOutput = true;
     output.write(head);

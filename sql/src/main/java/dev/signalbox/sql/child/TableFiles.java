@@ -7,7 +7,8 @@ import java.sql.SQLException;
 import java.util.List;
 
 /**
- * Moves the rows of TO RUN to and from CSV files. Implemented in {@code ml}, which writes tables.
+ * Exchanges rows with the container of a TO RUN statement, as CSV files. Implemented in the {@code
+ * ml} extension, which has the code for writing tables.
  */
 public interface TableFiles {
   /** Writes the selected rows, and returns their number. */

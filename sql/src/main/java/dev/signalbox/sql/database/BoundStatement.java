@@ -43,7 +43,7 @@ record BoundStatement(String sql, List<String> values) {
           copied = call.end();
         }
       } else if (quotes && token.offset() >= copied && text.startsWith("'") && text.length() > 2) {
-        // Spark 4.0 would read 'O''Brien', which templates write, as the two strings O and Brien.
+        // Use backslash escapes: templates write 'O''Brien', which Spark 4.0 reads as two strings.
         sql.append(body, copied, token.offset() + 1);
         sql.append(ESCAPE.matcher(text.substring(1, text.length() - 1)).replaceAll("\\\\$1$2"));
         copied = end - 1;

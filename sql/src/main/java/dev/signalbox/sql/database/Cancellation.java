@@ -19,7 +19,7 @@ public final class Cancellation {
   private final Thread program;
   private CountDownLatch finished = new CountDownLatch(0);
 
-  /** A stack, because a copy runs statements on its target while its source query runs. */
+  /** A stack: a table copy runs statements on its target while its source query runs. */
   private final Deque<Running> running = new ArrayDeque<>();
 
   private final CountDownLatch asked = new CountDownLatch(1);
@@ -72,7 +72,6 @@ public final class Cancellation {
     }
   }
 
-  /** A running operation that can be cancelled. */
   @FunctionalInterface
   public interface Running {
     void cancel() throws SQLException;

@@ -50,7 +50,6 @@ public sealed interface Database extends AutoCloseable permits DuckDb, JdbcDatab
     }
   }
 
-  /** Consumes a statement's results. */
   @FunctionalInterface
   interface ResultReader {
     /**
@@ -108,12 +107,12 @@ public sealed interface Database extends AutoCloseable permits DuckDb, JdbcDatab
     }
   }
 
-  /** Whether it supports {@code START TRANSACTION READ ONLY}. */
+  /** Whether the database supports {@code START TRANSACTION READ ONLY}. */
   default boolean hasReadOnlyTransactions() {
     return false;
   }
 
-  /** Whether a function in a retried query is unable to write to the database. */
+  /** Whether the database can prevent the functions that a retried query calls from writing. */
   default boolean confinesFunctions() throws SQLException {
     return hasReadOnlyTransactions();
   }
@@ -154,7 +153,6 @@ public sealed interface Database extends AutoCloseable permits DuckDb, JdbcDatab
     return (rows, column) -> value(rows, column, type);
   }
 
-  /** Reads a column of the current row. */
   @FunctionalInterface
   interface ColumnReader {
     /**

@@ -31,8 +31,8 @@ import org.duckdb.DuckDBConnection;
 import org.duckdb.DuckDBDriver;
 
 /**
- * Copies a default database for a backup, checks one, or replaces one. Runs as the OS user that
- * owns the file, and takes the same lock as SQL programs. Input and output are {@link
+ * Backs up, checks or replaces the DuckDB file that SQL tasks use by default. Runs as the OS user
+ * that owns the file, and takes the same lock as SQL programs. Input and output are {@link
  * DatabaseFrame}s.
  */
 public final class DatabaseTransfer {
@@ -130,7 +130,7 @@ public final class DatabaseTransfer {
   }
 
   private String replace(InputStream in) throws IOException, SQLException, InterruptedException {
-    // The same file name, because DuckDB names the catalog after it.
+    // Keep the file name in the staging directory: DuckDB names the catalog after the file.
     Path next = database.resolveSibling("restoring").resolve(database.getFileName());
     try (DatabaseLock _ = lock(next, false)) {
       try {

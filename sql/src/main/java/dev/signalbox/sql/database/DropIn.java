@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Any other database, through a JDBC driver that the operator has installed. */
+/** A database without built-in support, used through an operator-installed JDBC driver. */
 public final class DropIn extends JdbcDatabase {
   private final ClassLoader before;
   private final Dialect dialect;
@@ -78,9 +78,7 @@ public final class DropIn extends JdbcDatabase {
     params = values;
   }
 
-  /**
-   * Always false, because not every database reports it. An open transaction is still rolled back.
-   */
+  /** Always false: not all databases report open transactions. They are still rolled back. */
   @Override
   public boolean inTransaction() {
     return false;
@@ -97,7 +95,7 @@ public final class DropIn extends JdbcDatabase {
     if (bound.values().isEmpty()) {
       Statement plain = super.statement(body);
       if (engine == Dialect.SPARK) {
-        // Each fetch takes milliseconds. This restores the driver's default, which the URL can set.
+        // Small fetches are slow on Spark. 0 selects the driver's default, which the URL can set.
         plain.setFetchSize(0);
       }
       return plain;

@@ -43,9 +43,8 @@ final class DropInErrors {
   }
 
   /**
-   * Reads the error of a statement.
-   *
-   * @param sent the text that the database got for the body
+   * Parses a statement's error.
+   * @param sent the SQL text that was actually sent in place of {@code body}
    */
   static Failure failure(SQLException error, Dialect engine, String body, String sent) {
     String message = message(error);
@@ -70,7 +69,7 @@ final class DropInErrors {
     return Failure.withoutPlace(message, state);
   }
 
-  /** Trino reports only the numbers of its StandardErrorCode. */
+  /** Maps Trino's StandardErrorCode numbers to SQLSTATEs, which Trino does not report. */
   private static String trinoState(int code) {
     return switch (code) {
       case 1, 6, 44, 45, 46, 47, 58 -> "42000";

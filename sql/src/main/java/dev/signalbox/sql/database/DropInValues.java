@@ -105,7 +105,7 @@ record DropInValues(Dialect engine) {
           int space = text.lastIndexOf(' ');
           ZoneId zone = ZoneId.of(text.substring(space + 1));
           LocalDateTime local = LocalDateTime.parse(text.substring(0, space).replace(' ', 'T'));
-          // When clocks are set back, the text stands for two instants.
+          // Keep the text if the local time is ambiguous, as when daylight saving time ends.
           yield zone.getRules().getValidOffsets(local).size() == 1 ? local.atZone(zone) : text;
         }
         default -> text;
@@ -168,7 +168,7 @@ record DropInValues(Dialect engine) {
           case ZonedDateTime time when id == TypeId.DATE -> time.toLocalDate();
           case ZonedDateTime time when id == TypeId.TIMESTAMP || id == TypeId.TIMESTAMP_NS ->
               time.toLocalDateTime();
-          // ClickHouse counts a time from the epoch, and it may be outside of a day.
+          // ClickHouse returns a TIME as an offset from the epoch, possibly outside 0 to 24 hours.
           case LocalDateTime time when id == TypeId.TIME || id == TypeId.TIME_NS ->
               time.toLocalDate().equals(LocalDate.EPOCH)
                   ? time.toLocalTime()
@@ -248,7 +248,7 @@ record DropInValues(Dialect engine) {
     return object(names, values);
   }
 
-  /** ClickHouse stores a document as values by their dotted paths. */
+  /** Rebuilds a nested JSON document from ClickHouse's map of dotted paths to values. */
   private Value document(Map<?, ?> paths) throws SQLException {
     Map<String, Map<String, @Nullable Object>> objects = new TreeMap<>();
     List<String> names = new ArrayList<>();

@@ -19,7 +19,7 @@ import org.duckdb.DuckDBConnection;
 
 /** DuckDB, in this process. */
 public final class DuckDb implements Database {
-  /** Above this estimate, a query always streams. See {@link #chooseStreaming}. */
+  /** A query estimated at more rows than this always streams. See {@link #chooseStreaming}. */
   private static final long SMALL_PLAN_ROWS = 1_000_000;
 
   private static final Pattern ESTIMATE = Pattern.compile("\"Estimated Cardinality\": \"(\\d+)");
@@ -40,10 +40,10 @@ public final class DuckDb implements Database {
   /** Whether the program has ever begun a transaction. */
   private boolean transactional;
 
-  /** Whether the program has named nextval, so that repeating a query could change a sequence. */
+  /** Whether the program mentions nextval, so that repeating a query could change a sequence. */
   private boolean usesSequences;
 
-  /** Whether the open transaction is the read-only one of a statement's retry. */
+  /** Whether the open transaction is a read-only one, begun to retry a failed statement. */
   private boolean retrying;
 
   private boolean streaming = true;
@@ -54,7 +54,6 @@ public final class DuckDb implements Database {
       return false;
     }
 
-    /** A new session. */
     DuckDBConnection connect() throws SQLException;
 
     /**
@@ -79,7 +78,7 @@ public final class DuckDb implements Database {
   DuckDb(Instance instance) throws SQLException {
     this.instance = instance;
     this.connection = instance.connect();
-    // The first row waits until this buffer is full. The default is ten times as large.
+    // DuckDB returns no row until this buffer is full, so use a tenth of the default size.
     DuckDbEngine.execute(connection, "set max_streaming_buffer_size = '1MB'");
   }
 
@@ -171,9 +170,9 @@ public final class DuckDb implements Database {
   }
 
   /**
-   * The driver loses the message of an error that precedes the first rows of a streamed result.
-   * {@link #diagnosticPrefix} cannot repeat a query that has aborted a transaction or used a sequence, so
-   * such a query streams only if it is large.
+   * Decides whether to stream a query's result. When streaming, the driver loses the message of an
+   * error before the first row, and {@link #diagnosticPrefix} recovers it by rerunning the query. A
+   * rerun is impossible in a transaction or with sequences, so then only large queries stream.
    */
   private void chooseStreaming(String query) throws SQLException {
     boolean wanted = (!usesSequences && !inTransaction()) || !hasSmallPlan(query);

@@ -30,13 +30,13 @@ import org.jspecify.annotations.Nullable;
 public final class DuckDbChunks implements AutoCloseable {
   private static final int ROWS_MAX = 4096;
 
-  /** The types that DuckDB exports without loss, and in the layout of our batches. */
+  /** The types whose Arrow export is lossless and has the layout of a {@link ColumnBatch}. */
   private static final Pattern EXPORTED =
       Pattern.compile(
           "BOOLEAN|U?(TINYINT|SMALLINT|INTEGER|BIGINT)|HUGEINT|FLOAT|DOUBLE|DECIMAL\\([\\d,]+\\)|VARCHAR|BLOB"
               + "|UUID|JSON|DATE|TIME(STAMP)?(_NS)?|TIMESTAMP WITH TIME ZONE");
 
-  /** How Arrow's library quotes the error of the query. */
+  /** Extracts the query's error from the exception text in which Arrow wraps it. */
   private static final Pattern WRAPPED =
       Pattern.compile("(?s)^.*?CDataJniException\\{errno=-?\\d+, message=(.*)\\}$");
 
@@ -50,7 +50,7 @@ public final class DuckDbChunks implements AutoCloseable {
         (ArrowReader) result.unwrap(DuckDBResultSet.class).arrowExportStream(allocator, ROWS_MAX);
   }
 
-  /** Takes over a result of which no row has been read. Empty for other databases and types. */
+  /** Wraps an unread result. Empty unless it is from DuckDB and all its types are exportable. */
   public static Optional<DuckDbChunks> of(Rows rows) throws SQLException {
     Optional<ResultSet> result =
         rows instanceof JdbcRows jdbc ? jdbc.duckDbResult() : Optional.empty();
@@ -78,7 +78,7 @@ public final class DuckDbChunks implements AutoCloseable {
     }
   }
 
-  /** The same result, one row at a time. */
+  /** Returns a row-by-row view of the batches. */
   public Rows rows(List<Column> columns) {
     return new Rows() {
       private ColumnBatch batch = new ColumnBatch(0, List.of());

@@ -119,7 +119,7 @@ final class DuckDbCompatibility {
     return grouped.toString();
   }
 
-  /** The first token of the names, calls, casts and arrows that end at a token; -1 if unknown. */
+  /** Returns the first token's index of the operand that ends at {@code last}; -1 if unknown. */
   private static int operandStart(List<SqlToken> tokens, int last) {
     int depth = 0;
     for (int at = last; at > 0; at--) {

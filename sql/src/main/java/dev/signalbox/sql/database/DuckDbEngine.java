@@ -19,8 +19,8 @@ public final class DuckDbEngine implements AutoCloseable {
   private static final String NOTHING = "nothing";
 
   /**
-   * Selects all instance state that a query could change. Functions change only these global
-   * settings, and listing all settings takes 6 ms.
+   * Selects all instance state that a query could change. Reads only the global settings that SQL
+   * functions can change, because listing all settings takes 6 ms.
    */
   private static final String STATE =
       """
@@ -95,7 +95,7 @@ public final class DuckDbEngine implements AutoCloseable {
     swap(NOTHING, path, name, readOnly ? " (read_only)" : "");
   }
 
-  /** Another session with the database of this name. */
+  /** Opens a new session on the attached database with this name. */
   DuckDBConnection connect(String name) throws SQLException {
     DuckDBConnection connection = root.duplicate();
     try {
@@ -107,7 +107,7 @@ public final class DuckDbEngine implements AutoCloseable {
     }
   }
 
-  /** Closes the database, whose sessions are closed: after this another process may open it. */
+  /** Detaches the database, so that other processes can open it. Close its sessions first. */
   void detach(String name) throws SQLException {
     swap(name, ":memory:", NOTHING, "");
   }

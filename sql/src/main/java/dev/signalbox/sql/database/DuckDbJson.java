@@ -8,7 +8,7 @@ import java.util.Map;
 import org.duckdb.DuckDBStruct;
 import org.jspecify.annotations.Nullable;
 
-/** Structs and maps as JSON text, their values as {@link JsonText} writes them. */
+/** Writes DuckDB structs and maps as JSON, with values formatted by {@link JsonText}. */
 final class DuckDbJson {
   private DuckDbJson() {}
 

@@ -29,7 +29,8 @@ final class DuckDbValues {
   private static final LocalDate DATE_MINUS_INFINITY = LocalDate.ofEpochDay(-Integer.MAX_VALUE);
 
   /**
-   * The infinities of TIMESTAMP, TIMESTAMP_MS and TIMESTAMP_NS. None is a value of the other types.
+   * How the driver represents infinity for TIMESTAMP, TIMESTAMP_MS and TIMESTAMP_NS. One set
+   * suffices, because no type's infinity is a valid value of the other two.
    */
   private static final Set<LocalDateTime> INFINITY =
       Set.of(
@@ -50,7 +51,7 @@ final class DuckDbValues {
   /** The first instant of year 1, in ms; before it {@link Timestamp} drops the era. */
   private static final long YEAR_ONE_MS = -62_135_769_600_000L;
 
-  /** A more deeply nested array becomes JSON text, because frame readers reject it. */
+  /** Deeper arrays become JSON text, because the decoder of task output rejects them. */
   private static final int ARRAY_DEPTH_MAX = 16;
 
   private DuckDbValues() {}

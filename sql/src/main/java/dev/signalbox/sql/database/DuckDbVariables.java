@@ -26,12 +26,12 @@ final class DuckDbVariables {
       query.setString(1, value.text());
       try (ResultSet row = query.executeQuery()) {
         row.next();
-        // Subtracting from an unsigned number can fail, and an empty list still needs a type.
+        // Avoid UBIGINT, where subtraction can underflow, and give empty lists the type VARCHAR.
         String structure =
             row.getString(1)
                 .replaceAll("\"UBIGINT\"(?!:)", "\"BIGINT\"")
                 .replaceAll("\"NULL\"(?!:)", "\"VARCHAR\"");
-        // A number that does not fit must not be rounded, or become NULL.
+        // Read numbers as VARCHAR if one would otherwise be rounded or become NULL.
         String text = value.text();
         boolean doubles = structure.contains("\"DOUBLE\"");
         if (LONG_NUMBER

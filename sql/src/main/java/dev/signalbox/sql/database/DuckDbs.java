@@ -226,7 +226,7 @@ public final class DuckDbs {
       }
     }
 
-    /** Closes the file before releasing the lock. Checks the engine only afterwards. */
+    /** Closes the file, releases the lock, and only then checks whether the engine is reusable. */
     @Override
     public void leave(boolean untouched) throws SQLException {
       boolean good = untouched && tryDetach();

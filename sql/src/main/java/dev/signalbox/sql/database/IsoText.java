@@ -6,8 +6,8 @@ import java.time.LocalTime;
 import java.time.ZoneOffset;
 
 /**
- * Temporal values in ISO 8601, always with seconds. Written out by hand: the JDK's formatters would
- * cost a tenth of the program's whole start.
+ * Formats temporal values in ISO 8601, always with seconds. Avoids the JDK's formatters, which
+ * would take a tenth of the process's startup time.
  */
 final class IsoText {
   private IsoText() {}
@@ -41,7 +41,6 @@ final class IsoText {
     return offset == text.length() ? iso : iso + ZoneOffset.of(text.substring(offset));
   }
 
-  /** Converts a PostgreSQL timestamp. */
   static String ofTimestamp(String text) {
     int space = text.indexOf(' ');
     if (space < 0) {

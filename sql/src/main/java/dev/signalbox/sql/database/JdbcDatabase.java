@@ -6,7 +6,6 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 
-/** What all databases behind a plain JDBC driver have in common. */
 abstract sealed class JdbcDatabase implements Database permits Postgres, MariaDb, Sqlite, DropIn {
   /** The JDBC fetch size. It is small because a row may have a megabyte. */
   static final int FETCH_ROWS = 100;

@@ -33,7 +33,7 @@ final class JdbcTypes {
 
   static ColumnType of(ResultSetMetaData columns, int column, Dialect engine) throws SQLException {
     ColumnType named = named(columns.getColumnTypeName(column), engine);
-    // These drivers have complete type names, and inexact JDBC types.
+    // Use the type name where it is more exact than the driver's java.sql.Types code.
     if (engine == Dialect.TRINO
         || engine == Dialect.CLICKHOUSE
         || named.id() == TypeId.UUID
@@ -69,8 +69,8 @@ final class JdbcTypes {
 
   /** Parses a type name, which is JDBC's only description of nested types. */
   static ColumnType named(@Nullable String name, Dialect engine) {
-    // Within nested values, Trino's driver drops the offsets and microseconds of times, and
-    // picoseconds.
+    // Treat as OTHER the nested types where Trino's driver loses data: it drops the offsets and
+    // microseconds of times, and all picoseconds.
     return (name == null
             || (engine == Dialect.TRINO
                 && name.matches(".*[(, ](time\\(([4-9]|\\d\\) with)|time(stamp)?\\(1\\d).*")))

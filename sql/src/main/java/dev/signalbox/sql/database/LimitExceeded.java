@@ -71,7 +71,7 @@ public final class LimitExceeded extends RuntimeException {
     return new LimitExceeded("the task output \"" + name + "\" " + why, -1);
   }
 
-  /** Columns whose names and types are longer than a frame. */
+  /** The column names and types together exceed the size limit of one output record. */
   public static LimitExceeded ofColumns(int count) {
     return new LimitExceeded(
         "the names and types of the "

@@ -108,7 +108,7 @@ final class MariaDb extends JdbcDatabase {
     return statement;
   }
 
-  /** The driver closes the connection if the server reports a character set other than UTF-8. */
+  /** Disables charset tracking: the driver disconnects if it sees a charset other than UTF-8. */
   private void allowOtherCharsets() {
     try (Statement set = connection().createStatement()) {
       set.execute(
@@ -152,7 +152,7 @@ final class MariaDb extends JdbcDatabase {
   @Override
   public boolean inTransaction() throws SQLException {
     logWarnings();
-    // Every reply but an error carries the status. MySQL has no @@in_transaction.
+    // Refresh the status flags, which error replies lack. MySQL has no @@in_transaction.
     try (Statement ask = connection().createStatement()) {
       ask.execute("select 1");
     }
@@ -214,7 +214,7 @@ final class MariaDb extends JdbcDatabase {
     };
   }
 
-  /** The driver decodes all text as UTF-8, and replaces the bytes that are not. */
+  /** Rejects text that is not valid UTF-8, whose bytes the driver would silently replace. */
   private static String checked(String text, ResultSet rows, int column) throws SQLException {
     if (!Arrays.equals(rows.getBytes(column), text.getBytes(StandardCharsets.UTF_8))) {
       throw new SQLException(

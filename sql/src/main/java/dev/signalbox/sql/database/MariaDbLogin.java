@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.mariadb.jdbc.Configuration;
 import org.mariadb.jdbc.Driver;
 
-/** Connects to MySQL or MariaDB with the security options that their clients have in URLs. */
+/** Connects to MySQL or MariaDB, accepting the security options of other clients' URLs. */
 final class MariaDbLogin {
   /** The modes of the mysql client, from the weakest to the strongest. */
   private enum Tls {
@@ -60,7 +60,7 @@ final class MariaDbLogin {
           "timeout",
           "writeTimeout");
 
-  /** The driver's options that {@link #tls} leaves in the settings, and the login. */
+  /** The credentials, and the driver options that {@link #tls} has already translated. */
   private static final Set<String> TRANSLATED =
       Set.of(
           "user",
@@ -126,7 +126,7 @@ final class MariaDbLogin {
     return strongest == Tls.DISABLED || strongest.compareTo(implied) > 0 ? strongest : implied;
   }
 
-  /** The mode in which the URL's certificates, keys and protocol versions take effect. */
+  /** The TLS mode implied by the URL's certificates, keys and protocol versions. */
   private Tls impliedByFiles() throws RejectedException {
     boolean ca = options.rename("serverSslCert", "ssl-ca", "sslrootcert");
     boolean trustStore = options.rename("trustStore", "trustCertificateKeyStoreUrl");
@@ -148,7 +148,8 @@ final class MariaDbLogin {
     if (keyStore || versions || ciphers) {
       return Tls.REQUIRED;
     }
-    // Over TLS the driver would send the password without checking the server against this key.
+    // Default to no TLS if a server public key is given: over TLS, the driver would send the
+    // password without checking that key.
     return publicKey ? Tls.DISABLED : Tls.PREFERRED;
   }
 
@@ -228,7 +229,7 @@ final class MariaDbLogin {
       if (!lacksTls(e)) {
         throw e;
       }
-      // An unverified key protects the password as well as unverified TLS would have.
+      // Fall back to the server's unverified public key, which is as safe as unverified TLS.
       setDefault("allowPublicKeyRetrieval", "true");
       return connectWith(Tls.DISABLED);
     }

@@ -37,7 +37,7 @@ public final class ParquetSample {
       out.write(read(statement, " from read_parquet('" + file.replace("'", "''") + "')").toBytes());
       return 0;
     } catch (SQLException e) {
-      // The message may begin with the driver's own error, and end with our query.
+      // Strip the driver's prefix, the echoed query and the file path from the message.
       log.line(
           String.valueOf(e.getMessage())
               .replaceAll("(?s)^.*\nError: |\\s*LINE 1:.*", "")

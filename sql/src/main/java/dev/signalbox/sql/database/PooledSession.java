@@ -55,8 +55,8 @@ final class PooledSession {
   }
 
   /**
-   * Makes a server session this program's, and leaves an empty transaction open to hold it.
-   *
+   * Prepares a pooled server session for this program, and pins it by leaving an empty transaction
+   * open.
    * @param begin the statement that opens that transaction
    * @throws SQLException if the program relies on session state that may be gone
    */
@@ -78,7 +78,7 @@ final class PooledSession {
     lastMarker = marker;
   }
 
-  /** Notes a statement that has succeeded. */
+  /** Tracks whether a successful statement created or reset session state. */
   void ran(String body) {
     hasState = !RESETS_SESSION.matcher(body).matches() && (hasState || changesSession(body));
   }

@@ -152,8 +152,7 @@ public final class Postgres extends JdbcDatabase {
     if (pooled != null) {
       pooled.ran(body);
     }
-    // The program was decoded when it was read, so the encoding that a dump names no longer
-    // applies.
+    // Undo a dump's SET client_encoding: the SQL is already decoded, and is sent as UTF-8.
     if (!Set.of("", "UTF8", "UTF-8").contains(protocol.setting("client_encoding"))) {
       protocol.run("set client_encoding = 'UTF8'");
     }
@@ -245,7 +244,7 @@ public final class Postgres extends JdbcDatabase {
     }
   }
 
-  /** Forwards text in pieces, because one line of a COPY may be longer than a frame. */
+  /** Forwards text in chunks, because a COPY line may exceed the size of an output record. */
   private static void passOn(byte[] text, ResultReader reader) throws IOException {
     for (int at = 0; at < text.length; at += COPY_BYTES) {
       reader.text(Arrays.copyOfRange(text, at, Math.min(text.length, at + COPY_BYTES)));

@@ -32,7 +32,7 @@ final class PostgresBinary {
 
   private PostgresBinary() {}
 
-  /** Sets the format of the fields that have these types, unless the session shows them as text. */
+  /** Requests binary format for the fields in {@link #TYPES}, unless they are shown as text. */
   static void request(Field[] fields, List<Column> columns) {
     for (int i = 0; i < fields.length; i++) {
       boolean binary = TYPES.contains(fields[i].getOID()) && !columns.get(i).type().equals("text");

@@ -39,7 +39,7 @@ final class PostgresOptions {
       mode = Math.max(mode, mode("sslmode", value));
     }
     for (String value : options.take("ssl")) {
-      // As in the driver, a boolean verifies the server unless sslmode says how to encrypt.
+      // As in the driver, ssl=true means verify-full, unless sslmode is at least "require".
       if (Set.of("", "true", "1").contains(UrlOptions.normalized(value))) {
         mode = mode >= MODES.indexOf("require") ? mode : MODES.indexOf("verify-full");
       } else if (!Set.of("false", "0").contains(UrlOptions.normalized(value))) {

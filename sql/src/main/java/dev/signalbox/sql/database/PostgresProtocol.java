@@ -101,13 +101,13 @@ final class PostgresProtocol {
     drain();
   }
 
-  /** Sends what is queued, and returns the columns of a statement without running it. */
+  /** Flushes queued messages, and returns a statement's columns without running it. */
   Field[] describe(String sql) throws SQLException {
     parse(sql);
     send('D', new byte[] {'S', 0});
     sync();
     Field[] fields = {};
-    // The parser's notices come again when the statement runs.
+    // Suppress the parser's notices, because the server repeats them when the statement runs.
     quiet = true;
     try {
       while (pending) {
@@ -139,7 +139,7 @@ final class PostgresProtocol {
     send('E', new byte[5]);
   }
 
-  /** Sends what is queued. A connection pooler gives all of it to one server session. */
+  /** Sends the queued messages and a Sync. A pooler routes them all to one server session. */
   void sync() throws SQLException {
     send('S', new byte[0]);
     flush();
@@ -195,7 +195,7 @@ final class PostgresProtocol {
       driver.sendQueryCancel();
       drain();
     } catch (SQLException | OutOfMemoryError e) {
-      // The caller reports the failure that has led here.
+      // Ignore this error: the caller reports the original failure.
       if (pending) {
         abort();
       }
@@ -307,7 +307,7 @@ final class PostgresProtocol {
       write('c', data, 0, 0);
       stream.flush();
     } catch (IOException e) {
-      // The reader then fails too, and reports it.
+      // Aborting also fails the thread that reads the replies, which reports the error.
       driver.abort();
     }
   }

@@ -41,7 +41,7 @@ public final class PostgresSockets extends WrappedFactory {
     };
   }
 
-  /** Reads certificates only now, because a connection without TLS does not need them. */
+  /** Loads certificates lazily, because a connection without TLS does not need them. */
   @Override
   public Socket createSocket(Socket plain, String host, int port, boolean autoClose)
       throws IOException {

@@ -20,7 +20,7 @@ final class PostgresStartupFilter extends FilterOutputStream {
   private static final Set<String> REMOVED = Set.of("DateStyle", "TimeZone");
   private static final int PROTOCOL_MAJOR = 3;
 
-  /** The length and the protocol version. A request for encryption has nothing else. */
+  /** The size of the length and version fields. An encryption request has only these two. */
   private static final int HEADER_BYTES = 8;
 
   private final ByteArrayOutputStream pending = new ByteArrayOutputStream();
@@ -46,7 +46,7 @@ final class PostgresStartupFilter extends FilterOutputStream {
     if (message.limit() < HEADER_BYTES) {
       return;
     }
-    // A TLS handshake, a cancel request and a request for encryption have other bytes here.
+    // Distinguish the startup message from TLS handshakes and cancel or encryption requests.
     boolean isStartup = message.get(0) == 0 && message.getShort(4) == PROTOCOL_MAJOR;
     if (isStartup && message.limit() < message.getInt(0)) {
       return;

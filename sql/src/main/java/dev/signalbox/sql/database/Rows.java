@@ -13,7 +13,6 @@ public interface Rows {
   /** Moves to the next row; false after the last one. */
   boolean next() throws SQLException;
 
-  /** The values of the current row. */
   List<Value> values() throws SQLException;
 
   /**

@@ -54,12 +54,10 @@ public record Source(
     return url.equals(other.url) && user.equals(other.user);
   }
 
-  /** Parses the URL. */
   public SourceUrl parts() throws RejectedException {
     return SourceUrl.parse(DialectOption.remove(url));
   }
 
-  /** The dialect that the URL sets. */
   Optional<Dialect> dialect() throws RejectedException {
     Optional<String> problem = Dialect.optionProblem(url);
     if (problem.isPresent()) {

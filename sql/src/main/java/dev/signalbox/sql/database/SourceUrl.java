@@ -36,7 +36,7 @@ public record SourceUrl(
     int question = rest.indexOf('?', Math.max(0, tcp));
     String query = question < 0 ? "" : rest.substring(question + 1);
     String head = question < 0 ? rest.substring(2) : rest.substring(2, question);
-    // A password may hold an @ or a slash: the last @ before the host counts.
+    // A password may contain @ or a slash, so split at the last @ before the host.
     int at = goForm ? Math.max(-1, tcp - 2) : head.lastIndexOf('@');
     String who = at < 0 ? "" : head.substring(0, at);
     String place = head.substring(at + 1);

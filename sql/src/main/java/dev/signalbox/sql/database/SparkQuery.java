@@ -41,7 +41,7 @@ record SparkQuery(String query, List<Column> columns, List<ColumnType> types) {
         .anyMatch(first -> QUERY.matcher(first.text()).matches());
   }
 
-  /** Empty if the query should run as it is. */
+  /** Looks up the query's column types. Empty if the query should run without rewriting. */
   static Optional<SparkQuery> describe(Statement run, String query) throws SQLException {
     // Spark has unix_micros since 3.1.
     if (run.getConnection()
@@ -76,7 +76,8 @@ record SparkQuery(String query, List<Column> columns, List<ColumnType> types) {
                 .replaceAll("\\binterval (year|month)[a-z ]*(?=[,>]|$)", "interval_year_month")
                 .replaceAll("\\binterval [a-z ]+(?=[,>]|$)", "interval_day_time"),
             Dialect.SPARK);
-    // Spark abbreviates the type of a wide struct, and does not quote the names of fields.
+    // Fall back to JSON for unparsable types: Spark abbreviates wide structs, and does not quote
+    // field names.
     return (name.contains("<") && !isKnown(type)) ? ColumnType.of(TypeId.JSON) : type;
   }
 
@@ -97,7 +98,7 @@ record SparkQuery(String query, List<Column> columns, List<ColumnType> types) {
         || List.of(TypeId.TIMESTAMPTZ, TypeId.JSON, TypeId.INTERVAL).contains(type.id());
   }
 
-  /** A projection keeps the order of the query's rows. */
+  /** Wraps the query in the SELECT that encodes its columns. Row order is preserved. */
   String sql() {
     List<String> names = new ArrayList<>();
     List<String> selected = new ArrayList<>();

@@ -41,7 +41,7 @@ final class SpillDirectory {
         && ProcessHandle.of(Long.parseLong(pid)).isEmpty();
   }
 
-  /** The engine's directories hold files only. Another process may delete the same ones. */
+  /** Spill directories have no subdirectories. Another process may be deleting the same files. */
   private static void delete(Path directory) throws IOException {
     try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
       for (Path file : files) {

@@ -35,7 +35,7 @@ public final class StderrLog {
   }
 
   public void line(String text) {
-    // Clients pass a task's output on unchanged, and database errors quote data.
+    // Escape control characters: errors can quote data, and clients print this text as is.
     String shown = ControlCharacters.escape(secrets.mask(text));
     err.println(shown);
     // The task supervisor looks for the error in the last 2 KiB, so repeat a long error's first
@@ -49,7 +49,6 @@ public final class StderrLog {
     }
   }
 
-  /** The secrets to mask in all messages. */
   public Secrets secrets() {
     return secrets;
   }

@@ -42,7 +42,7 @@ final class UrlOptions {
     return values;
   }
 
-  /** Gives an option the driver's name, and returns whether it is set. */
+  /** Renames an option to the name that the driver uses, and returns whether it is set. */
   boolean rename(String driverName, String... otherNames) throws RejectedException {
     List<String> values = take(driverName);
     values.addAll(take(otherNames));
@@ -53,7 +53,7 @@ final class UrlOptions {
     return !values.isEmpty();
   }
 
-  /** Removes a boolean option. If its spellings disagree, it is true. */
+  /** Removes and returns a boolean option. If it is given more than once, true wins. */
   Optional<Boolean> takeFlag(String... names) throws RejectedException {
     Optional<Boolean> flag = Optional.empty();
     for (String name : names) {

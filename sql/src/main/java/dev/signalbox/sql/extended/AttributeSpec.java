@@ -25,7 +25,7 @@ public record AttributeSpec(
     NUMBERS("a list of numbers"),
     TEXTS("a list of strings"),
     CLASS("a value of the label"),
-    /** Plain numbers pass the check too: the attribute's reader decides what they mean. */
+    /** Numbers without names are accepted too; the code using the attribute interprets them. */
     NAMED_NUMBERS("a list of `name = number`, with numbers"),
     GROUPS("a list of lists of columns"),
     /** Accepted with a notice, because it only tunes SQLFlow's infrastructure. */
@@ -38,7 +38,7 @@ public record AttributeSpec(
     }
   }
 
-  /** Numeric bounds, and the accepted strings in any case (any string if there are none). */
+  /** Numeric bounds, and the accepted strings (case-insensitive; empty allows any string). */
   public record Values(double min, boolean minExcluded, double max, List<String> choices) {
     static final Values ANY =
         new Values(Double.NEGATIVE_INFINITY, false, Double.POSITIVE_INFINITY, List.of());

@@ -17,8 +17,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A checked WITH clause. A getter without a fallback returns the catalog's default. Names are
- * matched in any case, and a choice is returned as the catalog spells it.
+ * A WITH clause, validated against a catalog of accepted attributes. A getter without a fallback
+ * returns the catalog's default. Names are case-insensitive, and an enumerated value is returned as
+ * the catalog spells it.
  */
 public final class Attributes {
   private final List<Attribute> given;
@@ -46,7 +47,7 @@ public final class Attributes {
     }
   }
 
-  /** The attributes of a statement, with the catalog of its verb or estimator. */
+  /** Validates a statement's attributes against those that its verb or estimator accepts. */
   public static Attributes of(ExtendedStatement statement) {
     return switch (statement) {
       case ExtendedStatement.Train train ->
@@ -96,7 +97,7 @@ public final class Attributes {
     return catalog.stream().filter(spec -> spec.matches(name)).findFirst();
   }
 
-  /** The value that the statement sets. */
+  /** The attribute's explicit value, ignoring its default. */
   public Optional<Expression> find(String name) {
     return given.stream()
         .filter(attribute -> attribute.key().text().equalsIgnoreCase(name))
@@ -113,7 +114,7 @@ public final class Attributes {
     return find(name).map(Expression::offset).orElse(ExtendedException.NO_OFFSET);
   }
 
-  /** The catalog's names of the attributes that the statement sets, without the ignored ones. */
+  /** The canonical names of the attributes that the statement sets, without ignored ones. */
   public List<String> names() {
     return given.stream()
         .flatMap(attribute -> spec(attribute.key().text()).stream())
@@ -171,7 +172,7 @@ public final class Attributes {
         .orElse(text);
   }
 
-  /** Empty if the attribute is not set and has no default, as for the other lists. */
+  /** The attribute's items as strings; empty if it is not set and has no default. */
   public List<String> texts(String name) {
     return valueOrDefault(name).map(Attributes::textItems).orElse(List.of()).stream()
         .map(item -> text(name, item))
@@ -231,9 +232,7 @@ public final class Attributes {
     }
   }
 
-  /**
-   * The error for an attribute. The problem is the rest of a sentence that starts with its name.
-   */
+  /** Creates an error whose message is the attribute's name followed by {@code problem}. */
   public ExtendedException invalid(String name, String problem) {
     return new ExtendedException(
         ErrorCode.SQL_INVALID_ATTRIBUTE, name + " " + problem, offset(name));

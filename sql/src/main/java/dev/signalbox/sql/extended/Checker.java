@@ -1,12 +1,11 @@
 package dev.signalbox.sql.extended;
 
-/** Makes the checks of a parsed statement that need no database. */
+/** Validates a parsed statement as far as is possible without a database. */
 public final class Checker {
   private Checker() {}
 
   /**
-   * Checks a statement. Each verb adds its own checks here.
-   *
+   * Validates a statement.
    * @throws ExtendedException at the first problem
    */
   public static void check(ExtendedStatement statement) {

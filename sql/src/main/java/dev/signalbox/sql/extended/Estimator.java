@@ -52,8 +52,7 @@ public enum Estimator {
   }
 
   /**
-   * Finds an estimator by its name in any case.
-   *
+   * Finds an estimator by name, ignoring case.
    * @throws ExtendedException if it is not supported
    */
   public static Estimator of(Expression.Name name) {

@@ -22,8 +22,7 @@ public enum Explainer {
   }
 
   /**
-   * Finds a method by its name in any case.
-   *
+   * Finds an explainer by name, ignoring case.
    * @throws ExtendedException if there is none
    */
   public static Explainer of(Expression.Name name) {

@@ -39,12 +39,12 @@ final class ExpressionParser {
     this.punctuation = punctuation;
   }
 
-  /** An attribute's value or a column function. */
+  /** Parses an attribute's value or a column function. */
   static Expression value(Scanner in) {
     return new ExpressionParser(in, Scanner.NAME).binary(0);
   }
 
-  /** An objective or a constraint. */
+  /** Parses the objective or a constraint of TO MAXIMIZE or TO MINIMIZE. */
   static Expression formula(Scanner in) {
     return new ExpressionParser(in, Scanner.VARIABLE).binary(0);
   }

@@ -3,7 +3,7 @@ package dev.signalbox.sql.extended;
 import dev.signalbox.core.error.Coded;
 import dev.signalbox.core.error.ErrorCode;
 
-/** An extended statement is invalid, or has failed. */
+/** An extended SQL statement, such as SELECT … TO TRAIN, is invalid or has failed. */
 public final class ExtendedException extends RuntimeException implements Coded {
   private static final long serialVersionUID = 1;
 

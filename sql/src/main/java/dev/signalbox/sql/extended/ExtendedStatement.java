@@ -6,17 +6,20 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.Stream;
 
-/** A parsed extended statement. Each {@code select} is the query before TO, as it was written. */
+/**
+ * A parsed statement of SQLFlow's extended syntax, such as SELECT … TO TRAIN. Each {@code select}
+ * is the query before TO, as it was written.
+ */
 public sealed interface ExtendedStatement {
-  /** Empty for SHOW TRAIN. */
+  /** The query before the TO clause; empty for SHOW TRAIN. */
   String select();
 
-  /** Whether it ends with OVERWRITE, which allows it to replace any table. */
+  /** Whether the statement ends with OVERWRITE, which allows it to replace any table. */
   default boolean overwrite() {
     return false;
   }
 
-  /** The tables and models that it writes. */
+  /** The tables and models that the statement writes. */
   default List<Name> written() {
     return switch (this) {
       case Train train ->
@@ -52,7 +55,9 @@ public sealed interface ExtendedStatement {
       OptionalInt keptVersions,
       boolean overwrite)
       implements ExtendedStatement {
-    /** The statement that writes the table {@code idx_table_name} of KMeans after training. */
+    /**
+     * For KMeans, the implied TO PREDICT that writes each row's cluster to {@code idx_table_name}.
+     */
     public Optional<Predict> assignment() {
       return attributes.stream()
           .filter(each -> each.key().text().equalsIgnoreCase("idx_table_name"))
@@ -70,7 +75,7 @@ public sealed interface ExtendedStatement {
   record Predict(
       String select, Name target, List<Attribute> attributes, Name model, boolean overwrite)
       implements ExtendedStatement {
-    /** Empty if the statement returns its rows. */
+    /** The table for the predictions; empty if they are returned as a result set. */
     public Optional<Name> table() {
       int dot = target.text().lastIndexOf('.');
       return dot < 0

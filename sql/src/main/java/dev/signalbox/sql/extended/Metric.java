@@ -80,7 +80,7 @@ public enum Metric {
     return List.of(spellings.split(",", -1));
   }
 
-  /** Finds a metric by one of its names, in any case. */
+  /** Finds a metric by any of its names, ignoring case. */
   public static Optional<Metric> named(String name) {
     return Arrays.stream(values())
         .filter(metric -> metric.spellings().stream().anyMatch(name::equalsIgnoreCase))

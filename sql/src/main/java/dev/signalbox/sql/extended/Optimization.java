@@ -19,8 +19,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The variable of a TO MAXIMIZE or TO MINIMIZE statement whose formulas are linear in it.
- *
+ * The decision variable of a linear TO MAXIMIZE or TO MINIMIZE statement.
  * @param variable its name in the formulas; it has one value for each selected row
  * @param keys the columns that identify a row
  */
@@ -76,7 +75,7 @@ public record Optimization(String variable, List<String> keys, VariableType type
         attributes.offset("variables"));
   }
 
-  /** The result's last column. As in SQLFlow, a variable that is named like a key has a suffix. */
+  /** The variable's result column. As in SQLFlow, a clash with a key column adds "_value". */
   public String valueColumn() {
     String name = variable;
     while (keys.stream().anyMatch(name::equalsIgnoreCase)) {

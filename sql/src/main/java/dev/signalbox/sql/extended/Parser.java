@@ -50,7 +50,7 @@ public final class Parser {
         text, Splitter.split(text, Dialect.DUCKDB).statements().getFirst(), Dialect.DUCKDB);
   }
 
-  /** Parses an extended statement without its program. Empty if it has a syntax error. */
+  /** Parses one statement apart from the surrounding SQL text; empty on a syntax error. */
   public static Optional<ExtendedStatement> tryParse(Statement statement, Dialect dialect) {
     String text = statement.body().text();
     Statement.Part whole = new Statement.Part(0, text.length(), 1, text);
@@ -92,8 +92,8 @@ public final class Parser {
   }
 
   /**
-   * Rejects writing a table that the query reads. On a database server the container writes the
-   * tables itself, so only the SQL text can be checked.
+   * Rejects a TO RUN that writes a table that its query reads. Only the SQL text can be checked,
+   * because the statement's container writes to a database server directly.
    */
   private static void requireUnread(Run run, Dialect dialect) {
     for (List<String> read : TableReferences.in(run.select(), dialect)) {

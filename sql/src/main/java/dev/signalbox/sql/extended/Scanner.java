@@ -13,12 +13,12 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reads the tokens of the extended clauses on demand, because names depend on the context. */
+/** Tokenizes the clauses from TO onwards on demand, since name syntax depends on context. */
 final class Scanner {
   /** The punctuation within the name of a model, table, image or attribute. */
   static final String NAME = "_./:-@$";
 
-  /** In a formula, {@code a-b} and {@code a/b} are arithmetic. */
+  /** The punctuation within a name in a formula, where {@code -} and {@code /} are operators. */
   static final String VARIABLE = "_.$";
 
   private static final String NAME_QUOTES = "\"'`";
@@ -33,7 +33,7 @@ final class Scanner {
   private final boolean hashComments;
   private int at;
 
-  /** What has been tried at the current token, for the error message. */
+  /** The alternatives tried at the current position, which a syntax error lists as expected. */
   private final Set<String> expected = new LinkedHashSet<>();
 
   Scanner(String program, int start, int end, boolean hashComments) {

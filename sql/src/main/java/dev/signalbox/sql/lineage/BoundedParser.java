@@ -19,7 +19,6 @@ final class BoundedParser implements AutoCloseable {
   private static final long STATEMENT_MS_MAX = 10_000;
   private static final long STACK_BYTES = 16L * 1024 * 1024;
 
-  /** A parsed statement and its syntax tree. */
   record Parsed(Statement statement, Node root) {}
 
   private final ExecutorService thread =

@@ -94,7 +94,7 @@ public record DependencyGraph(List<Node> nodes) {
     return new DependencyGraph(nodes);
   }
 
-  /** Why nodes without an {@link Access} are ordered against all others. */
+  /** Explains why statements whose tables are unknown run in sequence with all others. */
   public String barrierReason() {
     return nodes.size() > STATEMENTS_MAX ? TOO_LONG : NOT_UNDERSTOOD;
   }

@@ -68,7 +68,7 @@ final class FromClauses {
     }
   }
 
-  /** Returns whether a table's name may follow. */
+  /** Processes the token at {@code at}, and returns whether a table name may follow. */
   private boolean read(int at, boolean expectsName) {
     Scope scope = scopes.element();
     if (terms.is(at, "(", "[", "{")) {

@@ -23,7 +23,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Finds the datasets of a job's SQL tasks. It needs no JSqlParser, which servers do not have. */
+/** Finds the tables that a job's SQL tasks use. Avoids JSqlParser, which servers lack. */
 public final class JobTables {
   /** A larger SQL file is not searched. */
   public static final int FILE_BYTES_MAX = 2 * 1024 * 1024;
@@ -71,7 +71,7 @@ public final class JobTables {
     return job.withTasks(tasks.stream().map(task -> withCheckedTables(withTables, task)).toList());
   }
 
-  /** If a task has data checks, the checking task records the updates of the tables it wrote. */
+  /** Attributes written tables to the task that runs their data checks, if there is one. */
   private static TaskSpec withCheckedTables(JobSpec job, TaskSpec task) {
     if (!CheckedTasks.isChecker(task)) {
       return task;
@@ -94,7 +94,8 @@ public final class JobTables {
           TaskOption.TABLE_SOURCE,
           Datasource.of(task).isEmpty() ? Datasource.DEFAULT : Datasource.of(task));
     }
-    // Every stage of a TO RUN chain has the whole program, so only the last stage gets its tables.
+    // A program with TO RUN is split into several tasks that each carry the whole SQL text. Only
+    // the last of them gets the tables.
     if (!(task.action() instanceof Action.Database database)
         || (RunStage.isInChain(task) && !task.env().containsKey(RunStage.EARLIER_VARIABLE))) {
       return task;

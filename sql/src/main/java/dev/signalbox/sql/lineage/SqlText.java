@@ -6,8 +6,8 @@ import java.util.regex.Pattern;
 
 /**
  * Normalizes a statement for parsing: removes comments, double-quotes quoted names, and replaces
- * strings with special characters. String syntax differs between dialects, and strings name no
- * tables.
+ * string literals that contain special characters. String syntax differs between dialects, and
+ * strings name no tables.
  */
 final class SqlText {
   private static final Pattern UNREMARKABLE = Pattern.compile("'[A-Za-z0-9 _.:+-]*'");

@@ -89,7 +89,6 @@ final class SqlTree {
     }
   }
 
-  /** Reads a dotted table name. */
   private static TableName name(Node table) {
     List<String> parts = new ArrayList<>();
     Token token = table.jjtGetFirstToken();

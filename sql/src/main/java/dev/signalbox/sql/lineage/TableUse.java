@@ -59,8 +59,8 @@ final class TableUse {
   }
 
   /**
-   * Whether the table is a model or result of an extended statement, which may be in another data
-   * source.
+   * Whether TO TRAIN or the like uses the table for a model or result. Such a table may be in
+   * another data source.
    */
   boolean isModelOrResult(String table) {
     return modelsAndResults.contains(table);
@@ -145,7 +145,7 @@ final class TableUse {
         found = changeRows(at, from) || changeTable(at);
       } else if (terms.is(at - 1, "(", ")", "AS", "ANALYZE")
           || terms.name(at - 1).equals(UNKNOWN)) {
-        // The statement goes on after a common table expression that changes rows.
+        // Keep scanning if the write was inside a common table expression.
         found = changeRows(at, from) && !terms.is(at - 1, "(");
       }
     }
@@ -233,9 +233,7 @@ final class TableUse {
     schema = terms.is(at, "DEFAULT") ? "" : name + ".";
   }
 
-  /**
-   * The position of the table or view that a definition is about; negative for any other object.
-   */
+  /** The position of the table or view name in a DDL statement; negative for other objects. */
   private int objectName(int verb) {
     int kind =
         terms.find(

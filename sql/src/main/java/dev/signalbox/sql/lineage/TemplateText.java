@@ -17,7 +17,7 @@ final class TemplateText {
 
   private TemplateText() {}
 
-  /** Each file is included once, which also ends a cycle. */
+  /** Returns a template's SQL with includes inlined, each only once to prevent cycles. */
   static String of(String name, Map<String, byte[]> files) {
     return take(name, new HashMap<>(files));
   }

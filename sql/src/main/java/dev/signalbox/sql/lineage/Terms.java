@@ -16,10 +16,7 @@ import java.util.Set;
  * allowed.
  */
 final class Terms {
-  /**
-   * The keyword is in upper case, and the name in lower case. Each is empty if the term cannot be
-   * one.
-   */
+  /** A token read as an upper-case keyword and as a lower-case name; empty where invalid. */
   private record Term(String keyword, String name) {}
 
   private static final Term NONE = new Term("", "");
@@ -98,7 +95,7 @@ final class Terms {
     return closing.getOrDefault(at, at) + 1;
   }
 
-  /** The first of the keywords at this depth of parentheses; {@link #size} if there is none. */
+  /** The position of the first of the keywords at this nesting depth; {@link #size} if none. */
   int find(int from, String... keywords) {
     for (int at = from; at < size() && !is(at, ")"); at = next(at)) {
       if (is(at, keywords)) {
@@ -108,7 +105,7 @@ final class Terms {
     return size();
   }
 
-  /** The names of a list with commas. */
+  /** Reads a comma-separated list of names. */
   List<String> names(int from) {
     List<String> names = new ArrayList<>(List.of(name(from)));
     for (int at = from + 1; is(at, ","); at += 2) {

@@ -1,6 +1,6 @@
 /**
- * Which tables the statements of a program read and write, and so which of them depend on which.
- * Knows no database. The one place that knows JSqlParser.
+ * Finds the tables that statements read and write, and derives the dependencies between statements.
+ * Must not use a database. Only this package depends on JSqlParser.
  */
 @org.jspecify.annotations.NullMarked
 package dev.signalbox.sql.lineage;

@@ -93,10 +93,10 @@ final class CompoundBody implements Body {
   private String routine = "";
   private String last = "";
 
-  /** A statement of the body may begin here. */
+  /** Whether a statement within the routine's body may begin at the next token. */
   private boolean atStart;
 
-  /** The body may begin with the next word, or a few words later. */
+  /** Whether the header has been read far enough that the body may begin at any next word. */
   private boolean armed;
 
   private boolean pendingBegin;
@@ -218,7 +218,7 @@ final class CompoundBody implements Body {
     boolean conditional = last.equals("PROCEDURE") || last.equals("FUNCTION");
     conditional |= last.equals("TRIGGER") || last.equals("EVENT") || last.equals("TASK");
     if (word.equals("IF") && conditional) {
-      return; // IF NOT EXISTS
+      return; // This IF belongs to IF NOT EXISTS.
     }
     if (opens(word)) {
       return;
@@ -232,7 +232,7 @@ final class CompoundBody implements Body {
         };
   }
 
-  /** Whether the word opens the body of a routine or a handler, or shows that it is simple. */
+  /** Whether the word starts a routine's or handler's body, as a block or a single statement. */
   private boolean opens(String word) {
     if (word.equals("BEGIN") && !last.equals(".") && !last.equals(routine)) {
       enter(word);

@@ -10,9 +10,7 @@ package dev.signalbox.sql.split;
 record CopyData(int start, int end, int markEnd, String defect) {
   private static final String MARK = "\\.";
 
-  /**
-   * @param semicolonEnd where the statement ends
-   */
+  /** Finds the data lines after the COPY statement that ends at {@code semicolonEnd}. */
   static CopyData behind(String program, int semicolonEnd) {
     int start = nextLine(program, semicolonEnd);
     String rest = program.substring(semicolonEnd, start).strip();

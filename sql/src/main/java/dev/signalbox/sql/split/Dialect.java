@@ -105,7 +105,7 @@ public enum Dialect {
         .findFirst();
   }
 
-  /** The dialect that a data source's URL sets, or else that of its kind. */
+  /** The dialect from the URL's dialect option, or else from its scheme. */
   public static Optional<Dialect> ofUrl(String url) {
     return named(DialectOption.of(url).orElse(Datasource.kind(url)));
   }
@@ -159,7 +159,7 @@ public enum Dialect {
     CR_ENDS_COMMENT,
     /** An unterminated comment at the end of the program is allowed. */
     OPEN_COMMENT_ENDS,
-    /** {@code /*! … *}{@code /} holds code. */
+    /** {@code /*! … *}{@code /} is an executable comment, as in MySQL. */
     CODE_COMMENTS,
     /** A backslash in a string escapes the next character. */
     BACKSLASH_STRINGS,

@@ -11,7 +11,6 @@ import java.util.Optional;
  * @param place where the clause begins in the program: at its TO or its SHOW
  */
 public record ExtendedSql(Verb verb, TextPosition place) {
-  /** What an extended statement does. */
   public enum Verb {
     TRAIN,
     PREDICT,
@@ -35,7 +34,7 @@ public record ExtendedSql(Verb verb, TextPosition place) {
     }
   }
 
-  /** Finds the statement's extended clause, if it has one. */
+  /** Finds the statement's TO TRAIN, TO PREDICT or similar clause, if it has one. */
   public static Optional<ExtendedSql> find(String program, Statement statement, Dialect dialect) {
     if (statement.kind() != Statement.Kind.EXTENDED) {
       return Optional.empty();

@@ -4,7 +4,7 @@ import dev.signalbox.sql.split.ExtendedSql.Verb;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the words that make a statement an extended one, outside of its parentheses. */
+/** Detects SQLFlow's extended syntax, such as TO TRAIN or SHOW TRAIN, outside parentheses. */
 final class ExtendedWords {
   /** A found verb; the offset is that of its clause's first word. */
   record Found(Verb verb, int offset) {}
@@ -13,7 +13,7 @@ final class ExtendedWords {
     DATA,
     SHOW,
     TO,
-    /** Never extended: {@code RENAME TO train} and {@code GRANT … TO run} are ordinary SQL. */
+    /** Statements where TO is ordinary SQL: {@code RENAME TO train}, {@code GRANT … TO run}. */
     OTHER
   }
 

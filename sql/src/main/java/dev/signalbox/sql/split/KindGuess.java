@@ -29,7 +29,7 @@ final class KindGuess {
   private int parentheses;
   private boolean query;
 
-  /** As {@link Body#token}, with the token's place. */
+  /** Consumes the next token, like {@link Body#token}, along with its offset in the text. */
   void token(String word, int offset) {
     if (word.equals("(")) {
       parentheses++;

@@ -32,7 +32,7 @@ final class Lexer {
     return open;
   }
 
-  /** From here to the statement's end a backslash escapes in every string, in any dialect. */
+  /** Enables backslash escapes in all strings until the statement ends, in any dialect. */
   void extended() {
     backslashes = true;
   }
@@ -268,7 +268,7 @@ final class Lexer {
 
   private int bracketEnd(int at) {
     int end = program.indexOf(']', at + 1) + 1;
-    // SQLite has no ]] escape, but treats it as an error, so the statement does not end there.
+    // Skip the ]] escape. SQLite lacks it, but there ]] is a syntax error anyway.
     while (end > 0 && follows(end, ']')) {
       end = program.indexOf(']', end + 1) + 1;
     }

@@ -122,7 +122,7 @@ public final class Splitter {
     words.lexer().endStatement();
   }
 
-  /** Parts must be asked for in the order of their starts: lines are counted once. */
+  /** Extracts a range of the program. Call in ascending order: lines are counted incrementally. */
   private Part part(int start, int end) {
     for (; lineAt < start; lineAt++) {
       if (TextPosition.endsLine(program, lineAt)) {

@@ -19,16 +19,15 @@ public record SqlToken(Type type, String text, int offset) {
     NUMBER,
     /** One character of punctuation. */
     SIGN,
-    /** The beginning or the end of a comment that holds code. */
+    /** The opener or closer of a MySQL executable comment. */
     CODE_COMMENT
   }
 
-  /** In upper case if it is a word, else as it is written. */
+  /** The token's text, upper-cased if it is an unquoted word. */
   public String upper() {
     return type == Type.WORD ? text.toUpperCase(Locale.ROOT) : text;
   }
 
-  /** Returns all tokens of a statement. */
   public static List<SqlToken> of(String statement, Dialect dialect) {
     return first(statement, dialect, Integer.MAX_VALUE);
   }

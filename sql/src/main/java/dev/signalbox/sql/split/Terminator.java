@@ -35,7 +35,7 @@ final class Terminator {
     this.batchLine = BatchBody.line(dialect);
   }
 
-  /** Whether the semicolon is what ends statements now. */
+  /** Whether the current delimiter is the semicolon. */
   boolean semicolon() {
     return delimiter.equals(";");
   }
@@ -117,7 +117,7 @@ final class Terminator {
     return end;
   }
 
-  /** A word ends where a delimiter begins: {@code END$$}. */
+  /** Shortens a word token that runs into a custom delimiter, as in {@code END$$}. */
   int cut(int start, int end) {
     if (semicolon() || !isWord(start)) {
       return end;
@@ -190,7 +190,6 @@ final class Terminator {
         : text;
   }
 
-  /** Records a defect, unless {@link #DEFECTS_MAX} is reached. */
   void defect(int at, String message) {
     if (defects.size() < DEFECTS_MAX) {
       defects.put(at, message);

@@ -24,7 +24,7 @@ record Words(String program, Lexer lexer) {
     return end - start == 1 && !Lexer.isDigit(c) ? String.valueOf(c) : "";
   }
 
-  /** Whether a token opens or closes a comment that holds code. */
+  /** Whether a token opens or closes a MySQL executable comment. */
   boolean isCodeComment(int start) {
     return program.startsWith("/*", start) || program.startsWith("*/", start);
   }

@@ -112,7 +112,7 @@ class ColumnBatchesTest {
     }
   }
 
-  /** The elements of an array always come as text. */
+  /** Array elements always use the text format, so they are the reference for binary values. */
   @Test
   void postgresBinaryFormatAgreesWithItsText() throws Exception {
     String select =

@@ -40,7 +40,7 @@ abstract class DatabaseContract {
   /** The SQL expression that reads a run parameter. */
   abstract String param(String name);
 
-  /** A SELECT list, and the values that it gives. */
+  /** Maps SQL expressions to the values that selecting them must return. */
   abstract Map<String, Value> types();
 
   /** The SQLSTATE that the database reports for an unknown column. */
@@ -58,7 +58,7 @@ abstract class DatabaseContract {
     return "begin";
   }
 
-  /** The guide's table of supported features comes from this. */
+  /** The capabilities that this database lacks. The guide's support table is derived from them. */
   Set<Capability> lacks() {
     return Set.of();
   }

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Layouts of the directory of drivers, made from parts of H2's jar. */
+/** Tests layouts of the JDBC driver directory, using jars built from parts of H2's. */
 @Tag("slow")
 class DriversTest {
   private static final String DEPENDENCY = "org/h2/engine/";

@@ -58,7 +58,7 @@ class DuckDbValuesTest {
           text("time '12:34:56.789'", "TIME", Kind.TIME, "12:34:56.789"),
           text("time '24:00:00'", "TIME", Kind.TIME, "24:00:00"),
           text("'01:02:03+02'::timetz", "TIME WITH TIME ZONE", Kind.TIME, "01:02:03+02:00"),
-          // An hour that Central Europe skipped.
+          // This local time does not exist in Central Europe, because of daylight saving time.
           text(
               "timestamp '2020-03-29 02:30:00'",
               "TIMESTAMP",

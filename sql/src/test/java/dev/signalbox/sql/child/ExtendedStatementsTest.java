@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The process of these tests lacks the module ml. */
+/** Tests TO TRAIN and similar statements in a SQL process without the ml extension. */
 @Tag("slow")
 final class ExtendedStatementsTest {
   @TempDir Path dir;

@@ -19,7 +19,7 @@ public final class InstalledServers {
 
   private InstalledServers() {}
 
-  /** The first program of this name on the PATH whose version has this text. */
+  /** Finds the first program of this name on the PATH whose version contains {@code version}. */
   public static String find(String name, String version) throws Exception {
     String path = System.getenv().getOrDefault("PATH", "") + File.pathSeparator + "/usr/sbin";
     for (String directory : path.split(File.pathSeparator, -1)) {
@@ -38,7 +38,7 @@ public final class InstalledServers {
     return output;
   }
 
-  /** Starts a server, and waits until its log has the text. */
+  /** Starts a server, and waits until its log contains {@code ready}. */
   public static Process start(List<String> command, Path log, String ready) throws Exception {
     Process server =
         new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();

@@ -34,7 +34,7 @@ final class OutputColumnTest {
               .limit(random.nextInt(4))
               .toList();
       if (rows.size() == 1 && rows.getFirst().matches("\\S*,\\S*")) {
-        // The documented form of a list in one row.
+        // Skip a single row with commas, which is documented to be read as a list.
         continue;
       }
       OutputColumn column = new OutputColumn(0, "v", "select name from shops");

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** PostgreSQL behind PgBouncer. Each pool in transaction mode has one server session for all. */
+/** Tests PostgreSQL behind PgBouncer. In transaction mode, all clients share one session. */
 @Timeout(180)
 @Tag("slow")
 @Tag("databases")

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Spark's Thrift server. It has one task slot, so a query that runs on blocks all others. */
+/** Tests Spark's Thrift server. It has one task slot, so a leftover query blocks all others. */
 class SparkContractTest extends WarehouseContract {
   SparkContractTest() {
     super(Warehouse.SPARK);

@@ -45,7 +45,6 @@ public final class SqlChild {
         CompletableFuture.runAsync(this::readStderr, task -> Thread.ofVirtual().start(task));
   }
 
-  /** The exit code and all output of a SQL process. */
   public record Result(int exitCode, List<Frame> frames, String stderr) {
     public List<Frame.StatementEnd> ends() {
       return all(Frame.StatementEnd.class);
@@ -60,12 +59,12 @@ public final class SqlChild {
       return all(Frame.Head.class).getFirst().columns().stream().map(Frame.Column::type).toList();
     }
 
-    /** All rows. A timer flushes frames, so even a small result can have several. */
+    /** All rows. Output is flushed on a timer, so even a small result may span several records. */
     public List<List<Value>> rows() {
       return all(Frame.Rows.class).stream().flatMap(frame -> frame.rows().stream()).toList();
     }
 
-    /** The rows of one statement, as the frames' order assigns them. */
+    /** The rows returned by the statement with this number. */
     public List<List<Value>> rows(int statement) {
       List<List<Value>> rows = new ArrayList<>();
       int current = 0;
@@ -144,7 +143,7 @@ public final class SqlChild {
       return order;
     }
 
-    /** Begins a session: its statements are sent to its process. */
+    /** Starts an interactive session, which reads statements from the process's input. */
     public SqlChild session() throws IOException {
       return begin(order("-- typed", RetryPolicy.NONE), workdir, env, true);
     }
@@ -178,7 +177,7 @@ public final class SqlChild {
 
   private static List<String> fromClasses(String... jvmFlags) {
     List<String> command = new ArrayList<>();
-    // Like the launcher, send frames on descriptor 3, so that stdout cannot corrupt them.
+    // Like the launcher, send results on descriptor 3, so that stdout cannot corrupt them.
     command.addAll(List.of("/bin/sh", "-c", "exec \"$@\" 3>&1 1>&2", "sh"));
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(
@@ -207,7 +206,7 @@ public final class SqlChild {
           || path.matches(
               ".*/(signalbox-(core|rows|spi|sql|copy|tabular)|jsqlparser|sqlite-jdbc|postgresql|mariadb-java-client"
                   + "|arrow|flatbuffers|slf4j-api|commons-codec"
-                  // The libraries of ml, when its tests use this class.
+                  // The libraries of the ml extension, whose tests also use this class.
                   + "|xgboost4j_2.12|kryo|reflectasm|objenesis|minlog|commons-logging|ortools|jna"
                   + "|tribuo|olcut|protobuf-java|jackson)-[^/]*(?<!-tests\\.jar)")) {
         paths.add(path);
@@ -216,7 +215,7 @@ public final class SqlChild {
     return String.join(File.pathSeparator, paths);
   }
 
-  /** Returns the next frame, or null at the end. Reassembles a row that spans frames. */
+  /** Returns the next output record, or null at the end. Reassembles a row split across records. */
   public @Nullable Frame next() throws IOException {
     ByteArrayOutputStream row = new ByteArrayOutputStream();
     @Nullable Frame frame = read();

@@ -72,7 +72,7 @@ class SqlSessionTest {
     assertThat(failed.exitCode()).isEqualTo(1);
     assertThat(failed.stderr())
         .startsWith("SB-SQL-422: statement 1 failed at line 2, column 2: Binder Error");
-    // The driver loses the message of this one, so the database is asked again for it.
+    // The driver loses this error's message, so the query is rerun to recover it.
     assertThat(session.ask("select error('why') from range(3)").stderr()).contains("why");
     assertThat(session.ask("create table t as select 1 as i").exitCode()).isZero();
     assertThat(session.ask("-- nothing").ends())

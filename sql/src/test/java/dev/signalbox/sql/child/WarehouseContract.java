@@ -54,7 +54,7 @@ abstract class WarehouseContract extends DriverContract {
   /** A query that has a row for each running {@link #endless} statement. */
   abstract String runningQuery();
 
-  /** The engines cancel in the background. */
+  /** Counts the running queries, retrying because the databases cancel asynchronously. */
   @Override
   final long running() throws Exception {
     long count = 1;

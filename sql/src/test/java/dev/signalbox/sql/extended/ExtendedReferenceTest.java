@@ -22,7 +22,7 @@ final class ExtendedReferenceTest {
   private static final Pattern SECTION =
       Pattern.compile("(?s)(<!-- attributes: (\\w+) -->\n).*?(<!-- end -->)");
 
-  /** For each section, the catalog of each estimator or statement. */
+  /** By section of the page, the attributes that each estimator or statement accepts. */
   private static final Map<String, Map<String, List<AttributeSpec>>> CATALOGS =
       Map.of(
           "training",

@@ -115,7 +115,7 @@ final class ParserTest {
     assertThat(show(statement.objective())).isEqualTo(tree);
   }
 
-  /** A caret marks the expected place. */
+  /** In each case, a caret marks the expected position of the error. */
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** What holds for every split of every program. */
+/** Invariants that the splitter's result must satisfy for any input. */
 final class SplitInvariants {
   private SplitInvariants() {}
 
@@ -30,7 +30,7 @@ final class SplitInvariants {
         .isTrue();
   }
 
-  /** Offsets in bytes cut the program's bytes into the same pieces. */
+  /** Checks that the UTF-8 byte offsets delimit the same pieces as the char offsets. */
   private static void requireBytes(String program, SplitProgram split) {
     byte[] bytes = program.getBytes(StandardCharsets.UTF_8);
     Utf8Offsets offsets = new Utf8Offsets(program);

@@ -113,7 +113,7 @@ public final class SplitterFuzz {
         seed - first, chars / 1_000_000, Dialect.values().length, seconds, first);
   }
 
-  /** Splits one program for each dialect; gives its length. */
+  /** Splits one random program in every dialect, and returns the program's length. */
   int check(long seed) {
     String program = program(new Random(seed));
     for (Dialect dialect : Dialect.values()) {

@@ -8,7 +8,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Random programs. A failure names its seed; {@code -Dseed=N} runs that one alone. */
+/** Tests random programs. Rerun a failure's seed with {@code -Dsignalbox.seed=N}. */
 class SplitterPropertyTest {
   private static final long SEED = Long.getLong("signalbox.seed", 0);
   private static final int SEEDS = 3_000;

@@ -177,7 +177,7 @@ class SplitterTest {
     }
   }
 
-  /** A splitter that looks ahead to the end from each of these would need hours. */
+  /** A splitter that scanned to the end of the text from each repeated token would need hours. */
   @Test
   @Tag("slow")
   @Timeout(300)

@@ -74,7 +74,7 @@ final class ArchivedTails {
         compare("log_tail_s3_cached", server, runs, CACHED_SAMPLES, 0));
   }
 
-  /** Compares the medians of the first two runs. */
+  /** Compares median tail times for the large log (first run) and the tiny log (second run). */
   private static Figure compare(
       String name, BenchServer server, List<String> runs, int samples, long pauseMs)
       throws InterruptedException {

@@ -85,7 +85,7 @@ final class ArmadaStates {
     return "set" + job % SETS;
   }
 
-  /** An id as Armada makes them. */
+  /** A job id in Armada's format. */
   private static String job(int i) {
     return "01hqz3v5t8k9m2n4p6" + "%08d".formatted(i);
   }

@@ -18,7 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.spi.ToolProvider;
 
-/** A gRPC server with one empty method and nothing else: what the stack costs by itself. */
+/** A gRPC server with one empty method, as a baseline for the cost of the JVM and gRPC. */
 public final class BareServer {
   static final MethodDescriptor<Empty, Empty> EMPTY =
       MethodDescriptor.<Empty, Empty>newBuilder()
@@ -55,7 +55,7 @@ public final class BareServer {
     List<String> entries = new ArrayList<>();
     for (String entry :
         Splitter.on(File.pathSeparatorChar).split(System.getProperty("java.class.path"))) {
-      // Without our set-up Logback would write every frame to stdout.
+      // Omit Logback: unconfigured, it would log every HTTP/2 frame to stdout.
       if (entry.endsWith(".jar") && !entry.contains("logback")) {
         entries.add(entry);
       }
@@ -85,7 +85,7 @@ public final class BareServer {
             "--sun-misc-unsafe-memory-access=allow",
             "-XX:+UseCompactObjectHeaders",
             "-XX:+UseSerialGC"));
-    // The launcher's choice of compiler, unless the server's options override it.
+    // Choose the JIT compiler as bin/signalbox does. SIGNALBOX_SERVER_OPTS can override it.
     if (Runtime.getRuntime().availableProcessors() <= 2) {
       command.add("-XX:TieredStopAtLevel=1");
     }

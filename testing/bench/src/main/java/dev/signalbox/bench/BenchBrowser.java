@@ -75,7 +75,6 @@ final class BenchBrowser implements AutoCloseable {
     context = playwright.chromium().launchPersistentContext(profile, options);
   }
 
-  /** Looks for {@code chromium} in the PATH. */
   static Optional<Path> executable() {
     return Arrays.stream(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
         .map(directory -> Path.of(directory, "chromium"))

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Three real servers on this machine as one cluster; each keeps its address. */
+/** A cluster of three server processes on this machine, with addresses stable across restarts. */
 final class BenchCluster implements AutoCloseable {
   private static final int SERVERS = 3;
   private static final long PAUSE_MS = 5;
@@ -43,7 +43,6 @@ final class BenchCluster implements AutoCloseable {
     return startFrom(Build.current().with("SIGNALBOX_SERVER_OPTS", options), more);
   }
 
-  /** Starts a cluster from the given build. */
   static BenchCluster startFrom(Build build, String... more) throws IOException {
     BenchCluster cluster = new BenchCluster(build, List.of(more));
     for (int i = 0; i < SERVERS; i++) {

@@ -95,7 +95,6 @@ final class BenchServer implements AutoCloseable {
     return startFrom(Build.current().with("SIGNALBOX_SERVER_OPTS", options), dataDir, more);
   }
 
-  /** Starts a server from the given build. */
   static BenchServer startFrom(Build build, Path dataDir, String... more) throws IOException {
     List<String> command = new ArrayList<>(List.of("server"));
     command.addAll(List.of("--data-dir", dataDir.toString(), "--listen", "127.0.0.1:0"));
@@ -187,7 +186,6 @@ final class BenchServer implements AutoCloseable {
     return process.pid();
   }
 
-  /** A run of one command in a queue. */
   static RunRequest command(String queue, String... argv) {
     TaskSpec task =
         TaskSpec.newBuilder()
@@ -242,7 +240,7 @@ final class BenchServer implements AutoCloseable {
         .filter(process -> arguments(process).anyMatch(each -> isWithin(each, directory)));
   }
 
-  /** Reads the file, because {@link ProcessHandle.Info} omits arguments after a long class path. */
+  /** Reads /proc, because {@link ProcessHandle.Info} omits arguments after a long class path. */
   private static Stream<String> arguments(ProcessHandle process) {
     try {
       byte[] line = Files.readAllBytes(Path.of("/proc/" + process.pid() + "/cmdline"));

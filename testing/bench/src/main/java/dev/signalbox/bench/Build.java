@@ -13,9 +13,8 @@ import java.util.stream.Stream;
 
 /**
  * A built checkout of Signalbox.
- *
- * @param options values for the launcher's variables, such as {@code SIGNALBOX_SERVER_OPTS}; they
- *     follow the caller's own
+ * @param options values for the launcher's environment variables, such as {@code
+ * SIGNALBOX_SERVER_OPTS}, appended to any inherited values
  */
 record Build(Path checkout, Map<String, String> options) {
   static Build current() {
@@ -36,7 +35,7 @@ record Build(Path checkout, Map<String, String> options) {
     return new Build(Path.of(name), Map.of());
   }
 
-  /** Each release has a directory of compatibility fixtures. */
+  /** Finds the newest release by the names of the directories in testing/compat. */
   private static String lastRelease() throws IOException {
     try (Stream<Path> fixtures = Files.list(BenchServer.root().resolve("testing/compat"))) {
       return fixtures

@@ -9,7 +9,7 @@ final class Clusters {
   private static final int KILLS = Integer.getInteger("signalbox.kills", 20);
   private static final int STARTS = 5;
 
-  /** One batch below the limit of a million: the run that holds the queue counts, too. */
+  /** One batch below the limit of a million, which also counts the run that blocks the queue. */
   private static final int LIVE_RUNS = 999_500;
 
   private Clusters() {}

@@ -9,7 +9,8 @@ final class CommandLines {
   private static final Rounds ROUNDS = Main.SHORT ? new Rounds(0, 1) : new Rounds(2, 21);
 
   /**
-   * @param ratioMax the aim, as a multiple of Nomad's time
+   * A CLI command to time.
+   * @param ratioMax the target, as a multiple of Nomad's time
    */
   private record Line(String name, double ratioMax, List<String> arguments) {}
 

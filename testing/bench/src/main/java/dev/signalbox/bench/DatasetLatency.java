@@ -18,7 +18,7 @@ import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** The delay of a dataset trigger, alone and among many jobs, and the lineage query over those. */
+/** Measures dataset trigger latency with few and with many jobs, and a large lineage query. */
 final class DatasetLatency {
   private static final int JOBS = 10_000;
   private static final int BATCH = 1_000;
@@ -53,7 +53,7 @@ final class DatasetLatency {
     for (int i = 0; i < SAMPLES; i++) {
       double beganMs = Runs.nowMs();
       Job job = server.blocking().run(producer);
-      // Reading at once would compete with what is measured.
+      // Wait, because fetching output right away would slow the task start being measured.
       Thread.sleep(20);
       double producedMs = Runs.dated(server, job);
       submittedMs[i] = producedMs - beganMs;
@@ -99,7 +99,7 @@ final class DatasetLatency {
             .toList();
     double[][] ms = new double[2][SAMPLES];
     for (int i = 0; i < SAMPLES; i++) {
-      // These windows are pending already, so their numbers stay the same.
+      // Reuse time windows that are already pending, so that the pending counts stay constant.
       List<UpdateDatasetRequest> both = List.of(update("few", i % 100), update("many", 33 * i));
       for (int side = 0; side < both.size(); side++) {
         long beganNs = System.nanoTime();
@@ -125,7 +125,9 @@ final class DatasetLatency {
         .build();
   }
 
-  /** Each job needs two earlier datasets. All datasets are updated first, so that none starts. */
+  /**
+   * Adds jobs that each consume two datasets. Updating the datasets first avoids triggering runs.
+   */
   private static void addJobs(BenchServer server) {
     var datasets = DatasetServiceGrpc.newBlockingStub(server.channel());
     var _ =

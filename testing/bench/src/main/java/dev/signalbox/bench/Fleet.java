@@ -47,7 +47,7 @@ final class Fleet implements AutoCloseable {
     return counts;
   }
 
-  /** Waits until every worker has a lease that ends after this time of {@code BootClock}. */
+  /** Waits until every worker's lease ends after {@code timeNs}, a {@code BootClock} time. */
   void awaitLeasesBeyond(long timeNs) throws InterruptedException {
     await("leases", () -> workers.stream().allMatch(worker -> worker.hasLeaseBeyond(timeNs)));
   }

@@ -30,7 +30,7 @@ final class HistoryQueries {
 
   private HistoryQueries() {}
 
-  /** Measures something in the data directories of two stopped servers. */
+  /** A benchmark over two stopped servers' data directories, with a large and a tiny history. */
   @FunctionalInterface
   interface Comparison {
     List<Figure> compare(Path large, Path tiny) throws Exception;
@@ -105,7 +105,7 @@ final class HistoryQueries {
     return new Figure("history_error", ms, "ms", tinyMs, "with 1,000 runs", "none", true);
   }
 
-  /** The mean time of the calls. */
+  /** Makes each call once, and returns the mean time per call. */
   private static double onceMs(Map<String, Runnable> calls) {
     return ms(() -> calls.values().forEach(Runnable::run)) / calls.size();
   }
@@ -142,7 +142,9 @@ final class HistoryQueries {
     return calls;
   }
 
-  /** Each filter as the run list uses it: a page and its count. */
+  /**
+   * For each filter of the web UI's run list, the calls that fetch one page and the total count.
+   */
   private static Map<String, Runnable> runList(BenchServer server) {
     var statistics = RunStatisticsGrpc.newBlockingStub(server.channel());
     Map<String, ListRequest.Builder> filters = new LinkedHashMap<>();

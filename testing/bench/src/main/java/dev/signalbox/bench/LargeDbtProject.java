@@ -58,7 +58,9 @@ final class LargeDbtProject {
     }
   }
 
-  /** Each model reads two of the layer before its own, and every tenth has a test. */
+  /**
+   * Registers a dbt project. Each model reads two from the previous layer; every tenth has a test.
+   */
   private static void register(BenchServer server, Path tools, Path project, int models)
       throws IOException {
     Path directory = Files.createDirectories(project.resolve("models"));

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.function.DoubleSupplier;
 
 /**
- * What resource limits cost a short task. The baseline is a task without them, on the build in
- * {@code SIGNALBOX_BENCH_RELEASE} or else on this one. The cases take turns.
+ * Measures the overhead of resource limits on a short task, in alternating rounds. The baseline is
+ * a task without limits, on the build in {@code SIGNALBOX_BENCH_RELEASE} or else on this one.
  */
 final class LimitedRuns {
   private static final int RUNS = 2_000;

@@ -10,15 +10,10 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Callers that each make their next call when the last one has been answered. */
+/** A closed-loop load generator: each caller waits for a response before its next call. */
 final class Load {
   private Load() {}
 
-  /**
-   * Runs until the time is over.
-   *
-   * @return calls answered a second
-   */
   static double callsPerSecond(int callers, double seconds, Supplier<ListenableFuture<?>> call)
       throws Exception {
     long endNs = System.nanoTime() + (long) (seconds * 1e9);

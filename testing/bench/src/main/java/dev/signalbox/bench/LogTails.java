@@ -91,7 +91,7 @@ final class LogTails {
         .length();
   }
 
-  /** A server that has the run's file, or one that does not. */
+  /** Picks a server that stores the run's output if {@code holder}, else one that does not. */
   private BenchServer server(String run, boolean holder) {
     return cluster.servers().stream()
         .filter(server -> (bytes(server, run) > 0) == holder)
@@ -99,14 +99,14 @@ final class LogTails {
         .orElseThrow();
   }
 
-  /** One call for the large log, and the median for the tiny ones under the same load. */
+  /** Times one tail read of the large log, against the median for the tiny logs. */
   private Figure tail(String name, String large, List<String> tiny, boolean holder) {
     double baseline =
         median(tiny.stream().mapToDouble(run -> tailMs(server(run, holder), run)).toArray());
     return figure(name, tailMs(server(large, holder), large), baseline);
   }
 
-  /** Medians, which vary less than a first call does. */
+  /** Compares the medians of repeated tail reads, which vary less than a first read. */
   private Figure repeated(String large, String tiny) {
     double[] largeMs = new double[REPEATS];
     double[] tinyMs = new double[REPEATS];

@@ -14,10 +14,11 @@ import java.util.Set;
  * Runs {@code ./dev bench [--only NAME,…] [--json FILE]}. Exits with 0 even if targets are missed.
  */
 public final class Main {
-  /** A smoke test of {@code release} and {@code cli}, whose figures mean nothing. */
+  /**
+   * Shortens the {@code release} and {@code cli} benchmarks to smoke tests, with useless timings.
+   */
   static final boolean SHORT = Boolean.getBoolean("signalbox.short");
 
-  /** Something that measures one or more figures. */
   @FunctionalInterface
   interface Measurement {
     List<Figure> measure() throws Exception;

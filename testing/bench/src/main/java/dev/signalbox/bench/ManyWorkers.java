@@ -14,8 +14,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * What many workers cost three servers. The baseline has the same running tasks and the same load
- * on ten workers. Leases cost CPU per second rather than per run, so the load has a fixed rate.
+ * Measures the cost of many workers for a three-server cluster. The baseline has the same running
+ * tasks and load on ten workers. Leases cost CPU per second rather than per run, so the load has a
+ * fixed rate.
  */
 final class ManyWorkers {
   private static final int MANY = Integer.getInteger("signalbox.workers", 1_000);
@@ -75,7 +76,7 @@ final class ManyWorkers {
       "--lease",
       LEASE.toSeconds() + "s"
     };
-    // A tenth more slots than running tasks, for the load.
+    // Add 10% spare slots for the short runs that the benchmark submits.
     int slots = Math.ceilDiv(RUNNING + RUNNING / 10, workers) + 1;
     try (BenchCluster cluster = BenchCluster.start(settings);
         Fleet fleet =

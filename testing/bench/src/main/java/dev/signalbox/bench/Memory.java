@@ -7,7 +7,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Scanner;
 
-/** Measures the server's memory use. */
 final class Memory {
   private static final int RUNS = 100_000;
   private static final int BATCH = 500;

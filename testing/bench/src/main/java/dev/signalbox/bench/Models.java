@@ -83,7 +83,10 @@ final class Models {
         name, ours, "s", script, "Python with duckdb and xgboost", "<= 1.2", ours <= 1.2 * script);
   }
 
-  /** DuckDB fills its cache up to sql.memory. The lower limit lets both sizes reach it. */
+  /**
+   * Compares TO PREDICT's peak memory for two input sizes. A low sql.memory lets DuckDB's cache
+   * fill up in both cases.
+   */
   private static Figure prediction() throws Exception {
     double[] peaks = new double[2];
     for (int i = 0; i < peaks.length; i++) {
@@ -147,7 +150,7 @@ final class Models {
         .sum();
   }
 
-  /** Empty if the process has exited. */
+  /** Reads a file under /proc/PID; empty if the process has exited. */
   private static String proc(ProcessHandle process, String file) {
     try {
       return Files.readString(Path.of("/proc/" + process.pid(), file));

@@ -24,7 +24,7 @@ final class NomadScheduler implements Scheduler {
 
   private NomadScheduler() throws IOException {}
 
-  /** Empty unless {@code SIGNALBOX_BENCH_NOMAD} has the path of the program. */
+  /** The path of the Nomad binary, if {@code SIGNALBOX_BENCH_NOMAD} is set. */
   static Optional<String> program() {
     return Optional.ofNullable(System.getenv("SIGNALBOX_BENCH_NOMAD"));
   }

@@ -10,7 +10,7 @@ record Rounds(int warmUp, int measured) {
     double on(T subject) throws Exception;
   }
 
-  /** The median of each subject. Every round starts with the next subject. */
+  /** Returns each subject's median. The order of the subjects rotates between rounds. */
   <T> double[] medians(List<T> subjects, Measure<T> measure) throws Exception {
     double[][] values = new double[subjects.size()][measured];
     for (int round = -warmUp; round < measured; round++) {

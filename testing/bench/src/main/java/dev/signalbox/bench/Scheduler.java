@@ -3,7 +3,7 @@ package dev.signalbox.bench;
 import java.io.IOException;
 import java.util.List;
 
-/** Fresh servers of Signalbox or its baseline, which run one command on request. */
+/** A freshly started Signalbox or Nomad cluster, which runs a fixed command on request. */
 interface Scheduler extends AutoCloseable {
   /** Starts the servers, and returns when they accept runs. */
   @FunctionalInterface

@@ -29,7 +29,7 @@ final class Schedules {
 
   private Schedules() {}
 
-  /** A hundred of many schedules are due each second, one every ten milliseconds. */
+  /** Measures start lag with 100 schedules due per second, one every 10 ms. */
   static List<Figure> lag() throws Exception {
     try (BenchServer server = BenchServer.start(BenchServer.newDataDir())) {
       long everySeconds = LATE_JOBS / PER_SECOND;
@@ -104,7 +104,7 @@ final class Schedules {
     return runs.stream().filter(run -> run.getState().equals("SUCCEEDED")).count();
   }
 
-  /** What it costs to have schedules of which hardly any is due. */
+  /** Measures the cost of many schedules that are rarely due. */
   static List<Figure> many() throws Exception {
     Path dataDir = BenchServer.newDataDir();
     BenchServer server = BenchServer.startWith("-Xmx4g", dataDir, "--limits.jobs", "1000000");

@@ -25,8 +25,8 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * What TLS and a token cost a status poll. An open and a secured server take turns, so that a noisy
- * machine slows both.
+ * Measures the overhead of TLS and token checks on status polls. Alternates between an unsecured
+ * and a secured server, so that machine noise affects both.
  */
 final class SecuredPolls {
   private static final int CALLERS = 64;

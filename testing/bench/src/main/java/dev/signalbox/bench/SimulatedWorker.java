@@ -48,7 +48,7 @@ final class SimulatedWorker implements WorkerPort {
   private final Counts counts;
   private final Set<AttemptKey> running = ConcurrentHashMap.newKeySet();
 
-  /** The fences of short attempts. A new session repeats those whose end is not recorded yet. */
+  /** Fencing tokens of the short attempts received, to detect those that a new session resends. */
   private final Set<Long> seen = ConcurrentHashMap.newKeySet();
 
   private volatile @Nullable ServerSession session;
@@ -84,7 +84,7 @@ final class SimulatedWorker implements WorkerPort {
     }
   }
 
-  /** Whether it has a session, and a lease that ends after this {@link BootClock#nanos}. */
+  /** Whether the worker is connected, with a lease beyond this {@link BootClock#nanos} time. */
   boolean hasLeaseBeyond(long timeNs) {
     Long endNs = leaseEndNs;
     return begun && endNs != null && endNs - timeNs > 0;
@@ -124,7 +124,7 @@ final class SimulatedWorker implements WorkerPort {
     }
   }
 
-  /** Repeats the report until a server has decided it. */
+  /** Resends an attempt's status report until a server has processed it. */
   private void report(Command command, Runnable decided) {
     Objects.requireNonNull(session)
         .report(command)

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 
-/** Whether the SQL splitter takes linear time: the worst of the tokens that make it look ahead. */
+/** Checks that the SQL splitter takes linear time, even on tokens that need lookahead. */
 final class SplitterScaling {
   private static final String PIECES = "sql/src/test/resources/lookahead-pieces.txt";
 

@@ -96,7 +96,7 @@ public final class SyntheticHistory {
       history.flush();
       new NewLog(dataDir, history).startAt(replay.state());
       while (history.indexNext()) {
-        // A server that wrote these runs would have indexed them as it went.
+        // Build all indexes now, as a real server would have done while writing these runs.
       }
     }
   }

@@ -37,7 +37,7 @@ record WebPage(String name, String path, String probe, Content expected) {
     return new WebPage("overview", "", probe, WebPage::overviewContent);
   }
 
-  /** The failed, late, running, queued and succeeded runs, and each job's latest failure. */
+  /** The overview page's expected text: its run counts, and each job's latest failure. */
   private static String overviewContent(BenchServer server, long nowMs) {
     long sinceMs = nowMs / PERIOD_STEP_MS * PERIOD_STEP_MS - Duration.ofDays(1).toMillis();
     var lastDay = ListRequest.newBuilder().setEndedAfter(Timestamps.fromMillis(sinceMs));
@@ -69,7 +69,7 @@ record WebPage(String name, String path, String probe, Content expected) {
     return String.format(Locale.US, "%,d runs %s", total, rows);
   }
 
-  /** Complete when the last line is scrolled into the log's view. */
+  /** A task's log page, which counts as loaded once its last line is scrolled into view. */
   static WebPage logEnd(String run, String task, String lastLine) {
     String probe =
         """

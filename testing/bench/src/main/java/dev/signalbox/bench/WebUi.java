@@ -23,7 +23,9 @@ final class WebUi {
   private static final int WARM_UP_LOADS = 3;
   private static final long POLL_MS = 100;
 
-  /** One window of the log viewer, so that both logs give the browser as much to draw. */
+  /**
+   * Enough lines to fill the log viewer, so that the tiny and the large log cost the same to draw.
+   */
   private static final int TINY_LOG_LINES = 250;
 
   private static final String LAST_LINE = "INFO this is the last line";
@@ -111,7 +113,7 @@ final class WebUi {
     Path large = BenchServer.newDataDir();
     Path tiny = BenchServer.newDataDir();
     try {
-      // Each is the first run of its server, so they have the same id.
+      // Both logs have the same run id, because each belongs to its server's first run.
       String run = writeLog(large, LogTails.LINES);
       writeLog(tiny, TINY_LOG_LINES);
       return compare(WebPage.logEnd(run, "main", LAST_LINE), large, tiny);
@@ -140,7 +142,7 @@ final class WebUi {
     return run;
   }
 
-  /** Starts both servers anew, so that each page has a first load. */
+  /** Times a page with large and tiny data. Restarts both servers to include a cold first load. */
   private List<Figure> compare(WebPage page, Path largeDir, Path tinyDir) throws Exception {
     List<BenchServer> started = new ArrayList<>();
     try (Tab tab = browser.newTab(page.probe())) {
@@ -168,7 +170,7 @@ final class WebUi {
     }
   }
 
-  /** A single load varies too much to have a target. */
+  /** Only medians get a target, because a single page load varies too much. */
   private static Figure figure(String name, double[] largeAndTinyMs, boolean median) {
     double ms = largeAndTinyMs[0];
     double tinyMs = largeAndTinyMs[1];
@@ -199,12 +201,12 @@ final class WebUi {
     return Arrays.stream(ms).mapToDouble(LogTails::median).toArray();
   }
 
-  /** Asks the API for the expected content afterwards, so that a first load is really the first. */
+  /** Times a page load. Queries the expected content afterwards, to avoid warming the server. */
   private static double loadMs(Tab tab, WebPage page, BenchServer server) throws IOException {
     long beganMs = System.currentTimeMillis();
     Painted painted = tab.load(server.uiUrl() + page.path());
     String expected = page.expected().at(server, beganMs);
-    // The overview's period may have moved during the load.
+    // The overview page's 24-hour window may have advanced during the load.
     if (!painted.content().equals(expected)
         && !painted.content().equals(page.expected().at(server, System.currentTimeMillis()))) {
       throw new IllegalStateException(

@@ -154,7 +154,7 @@ final class ArchitectureTest {
   private interface UsesAnExtension extends Function<S3Extension, com.nimbusds.oauth2.sdk.Message> {}
 
   @Test
-  void canaryOfExtensionsTrips() {
+  void extensionRuleDetectsADeliberateViolation() {
     JavaClasses one = new ClassFileImporter().importClasses(UsesAnExtension.class);
     assertThat(isUsedOnlyByItself("s3").evaluate(one).hasViolation()).isTrue();
     assertThat(usesNoLibraryOfAnExtension().evaluate(one).hasViolation()).isTrue();
@@ -445,21 +445,21 @@ final class ArchitectureTest {
     assertThat(usesOnlyItsDirections("core").evaluate(one).hasViolation()).isTrue();
   }
 
-  /** The classes and methods that may inspect a feature level, besides core's level and compat. */
+  /** The code outside core.level and core.compat that may inspect the cluster's feature level. */
   private static final Set<String> MAY_ASK_THE_LEVEL =
       Set.of(
-          // Encodings.
+          // Serializers, whose format depends on the feature level.
           "ByteWriter",
           "DatasetCodec",
           "Entry",
           "SnapshotHead",
           "StateCodec",
-          // The level itself.
+          // Code that manages the feature level itself.
           "ClusterCommand.write",
           "JobRules.limit",
           "LevelHistory",
           "StateMachine.decideForCluster",
-          // These reject or omit what a level cannot store.
+          // Code that rejects or omits data that an older feature level cannot store.
           "AlertChannel.at",
           "ChildTaskRetry.isPossible",
           "JobResults.record",

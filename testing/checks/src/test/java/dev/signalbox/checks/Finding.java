@@ -1,8 +1,6 @@
 package dev.signalbox.checks;
 
-/**
- * A broken rule: where, and what to do about it. The line is 0 where the file as a whole is meant.
- */
+/** A lint violation and how to fix it. Line 0 means the whole file. */
 record Finding(String rule, String file, long line, String advice) {
   @Override
   public String toString() {

@@ -38,11 +38,11 @@ final class JavaRules {
   private static final Pattern FORBIDDEN_NAME =
       Pattern.compile(".*(Impl|Managers?|Utils?|Helpers?)$");
 
-  /** Second names of concepts, as words of an identifier. CONTRIBUTING.md has the names to use. */
+  /** Retired terms, which identifiers must not use. CONTRIBUTING.md has their replacements. */
   private static final Pattern RETIRED_WORD =
       Pattern.compile("(^|_)((?<!connection_)refus(?!es_to_)|kept_job|keeper|sub_job|patience)");
 
-  /** A value in job files, a TCP error, and the supervisor's released main class. */
+  /** Names exempt from RETIRED_WORD: a job file value, a TCP error and a released main class. */
   private static final Set<String> FIXED_NAMES = Set.of("REFUSE", "REFUSED", "Keeper");
 
   private JavaRules() {}
@@ -186,7 +186,7 @@ return super.visitVariable(variable, null);
       return lines[0];
     }
 
-    /** A long list of cases is easier to read whole. */
+    /** Whether a method only returns test cases. Such a list may exceed the length limit. */
     private boolean isTableOfTest(MethodTree method) {
       return file.contains("/src/test/")
           && method.getBody() != null

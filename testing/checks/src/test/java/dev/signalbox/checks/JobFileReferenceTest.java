@@ -99,7 +99,7 @@ private static void assertSection(String name, String text) throws IOException {
     assertThat(Files.readString(PAGE)).contains(text);
   }
 
-  /** Kinds that treat all keys alike share a row. */
+  /** Renders the table of task kinds. Kinds that treat all job file keys alike share a row. */
   private static String kinds() {
     Map<String, List<String>> rows = new LinkedHashMap<>();
     for (TaskKind kind : TaskKind.values()) {

@@ -56,7 +56,10 @@ final class PublicNames {
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  /** Some keys exist only beside a URL of a certain kind. Loading connects to nothing. */
+  /**
+   * Whether the loader knows a config key. Tries two alert URL schemes, because some keys are valid
+   * with only one. Loading opens no connection.
+   */
   private static boolean accepts(Function<List<String>, ConfigResult> loader, String key) {
     return Stream.of("http", "smtp")
         .map(

@@ -44,7 +44,7 @@ record Repository(Map<String, String> files) {
     return read(root());
   }
 
-  /** The nearest directory above the tests' that has mvnw. */
+  /** Finds the repository root: the nearest enclosing directory that has mvnw. */
   static Path root() {
     Path start = Path.of("").toAbsolutePath();
     return Stream.iterate(start, Objects::nonNull, Path::getParent)

@@ -9,7 +9,7 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Rules about the tree as a whole. */
+/** Lint rules for the repository as a whole. */
 final class RepositoryRules {
   static final int FILE_LINES_MAX = 500;
 
@@ -39,7 +39,7 @@ final class RepositoryRules {
   }
 
   private void checkFile(String file, String text) {
-    // A canary breaks a rule on purpose.
+    // Files in this directory break the rules on purpose, to test the checks.
     if (file.startsWith("testing/checks/canaries/")) {
       return;
     }

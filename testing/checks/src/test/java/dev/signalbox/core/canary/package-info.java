@@ -1,6 +1,6 @@
 /**
- * Classes that pretend to be core and break its rules, one each. ArchitectureTest demands that each
- * is caught. They are test classes of the checks module and part of nothing else.
+ * Test-only classes in a core package, each of which deliberately breaks a rule of core.
+ * ArchitectureTest checks that each violation is detected.
  */
 @NullMarked
 package dev.signalbox.core.canary;

@@ -77,7 +77,7 @@ record Chaos(
   List<String> serverOptions(int slots) {
     return List.of(
         "--lease=" + leaseMs() + "ms",
-        // Each comparison hashes the whole state, also during a replay.
+        // Compare replicas rarely: each comparison hashes the whole state, even during log replay.
         "--compare-every=500",
         "--docker.host=none",
         "--worker.slots=" + slots,
@@ -138,7 +138,7 @@ record Chaos(
         .orElseThrow(() -> new IllegalArgumentException("unknown name \"" + name + "\""));
   }
 
-  /** The faults stop at the first violation. The logs stay in target/test-reports. */
+  /** Injects faults, stopping at the first violation. Logs are kept in target/test-reports. */
   ChaosReport run() throws Exception {
     Rack.assumeAllowed();
     Shell.assumeInstalled("python3");

@@ -64,7 +64,7 @@ final class ChaosChecks {
     T of(Run run) throws InterruptedException;
   }
 
-  /** Concurrent reads share the rounds of the read barrier. */
+  /** Reads concurrently, because concurrent reads share one Raft read-index round trip. */
   private static <T> List<T> concurrently(List<Run> runs, Read<T> read) {
     return runs.stream()
         .gather(

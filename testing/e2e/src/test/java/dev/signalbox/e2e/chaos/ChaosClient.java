@@ -34,7 +34,7 @@ public record ChaosClient(Supplier<List<Machine>> members) {
   public <T> T call(Function<SignalboxBlockingStub, T> call) throws InterruptedException {
     long endNs = System.nanoTime() + TIMEOUT.toNanos();
     int first = Chaos.CLIENT_RANDOM.nextInt(members.get().size());
-    // The first deadline is short, so that requests are also repeated while they are under way.
+    // The first deadline is short, so that some retries overlap the original request.
     for (int tries = 0; ; tries++) {
       List<Machine> servers = members.get();
       Machine server = servers.get((first + tries) % servers.size());
@@ -51,7 +51,7 @@ public record ChaosClient(Supplier<List<Machine>> members) {
     }
   }
 
-  /** An error without a code of Signalbox comes from the connection. */
+  /** Whether to retry. An error without an "SB-" code comes from the connection. */
   static boolean isTemporary(Status status) {
     String text = String.valueOf(status.getDescription());
     return !text.startsWith("SB-")
@@ -68,7 +68,7 @@ public record ChaosClient(Supplier<List<Machine>> members) {
     return call(api -> api.fetch(request));
   }
 
-  /** Newest first. */
+  /** Lists the matching runs from all pages, newest first. */
   List<Run> list(ListRequest.Builder request) throws InterruptedException {
     List<Run> runs = new ArrayList<>();
     do {

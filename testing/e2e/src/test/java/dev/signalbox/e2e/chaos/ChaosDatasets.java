@@ -47,7 +47,7 @@ final class ChaosDatasets {
   private final ChaosWitness witness;
   private final ChaosReport report;
 
-  /** False for another build, which may be a release without datasets. */
+  /** False when testing another build, which may be a release that predates datasets. */
   private final boolean enabled;
 
   private final List<String> sent = new CopyOnWriteArrayList<>();
@@ -114,7 +114,7 @@ final class ChaosDatasets {
     if (!enabled) {
       return true;
     }
-    // The last run of a producer may have failed, which holds back the updates before it.
+    // Release pending dataset updates, which stay blocked if the producer's last run failed.
     var _ = call(api -> api.releaseWaits(ReleaseWaitsRequest.newBuilder().setJob(ANY).build()));
     return trigger(ANY).getPending() == 0
         && trigger(ALL).getReasonsList().stream()
@@ -146,8 +146,8 @@ final class ChaosDatasets {
   }
 
   /**
-   * Compares the updates that were made with those that a job's runs got. {@code unlisted} ones are
-   * pending, or beyond the limit of a run's list.
+   * Compares the dataset updates made with those that a consumer's runs received.
+   * @param unlisted how many are still pending, or were cut from a run's list of updates
    */
   static List<String> differences(List<String> made, List<String> received, long unlisted) {
     Set<String> missing = new TreeSet<>(made);

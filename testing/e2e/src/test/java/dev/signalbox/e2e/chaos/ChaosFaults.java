@@ -60,7 +60,7 @@ final class ChaosFaults {
   /** Longer than the lease, its margin and an election, so tasks start again elsewhere. */
   private static final int LONG_MS = 7_000;
 
-  /** Longer than a server waits for another's response. */
+  /** Longer than the timeout of calls between servers. */
   private static final int LONG_DELAY_MS = 6_000;
 
   /** A worker renews its lease twice a second. */
@@ -101,8 +101,9 @@ final class ChaosFaults {
   }
 
   /**
-   * Five voters get at least one fault. No disk is replaced between a removal and the next
-   * addition, because a removal leaves some output with one copy until a new server fetches it.
+   * Whether the order of faults is usable. At least one fault must hit the five-voter cluster. No
+   * disk may be replaced between removing and adding voters, because a removal leaves some output
+   * with a single copy until a new server fetches it.
    */
   private boolean isValidRound() {
     int add = round.indexOf(Kind.ADD_VOTERS);
@@ -207,9 +208,10 @@ final class ChaosFaults {
   }
 
   /**
-   * A follower passes the read barrier before it forwards a write, so a constant delay would let no
-   * write through. This one grows while the second round of the barrier is under way, for which all
-   * clients wait by then. Their writes are applied, and the responses come after the timeout.
+   * Makes forwarded writes succeed but time out. A follower asks the leader for its read index
+   * before it forwards a write, so a constant long delay would block all writes. The delay
+   * therefore starts short, and grows during the second read-index request, for which all clients
+   * wait by then.
    */
   private AutoCloseable delayResponses(Machine victim) throws Exception {
     Machine.Delay delay = victim.delayResponses(others(victim), FIRST_DELAY_MS);
@@ -218,7 +220,7 @@ final class ChaosFaults {
     return delay;
   }
 
-  /** A clean stop writes a snapshot and purges the log, so the new server needs a snapshot. */
+  /** Wipes a server. Restarting the others first purges their logs, forcing a snapshot install. */
   private AutoCloseable replace(Machine victim) throws Exception {
     for (Machine other : others(victim)) {
       other.stop();
@@ -230,7 +232,7 @@ final class ChaosFaults {
     return victim::restart;
   }
 
-  /** The servers replay their logs while clients already ask them. */
+  /** Kills all servers, so that they must replay their logs while clients send requests. */
   private AutoCloseable killAll() throws Exception {
     for (Machine server : machines.servers()) {
       server.kill();
@@ -242,7 +244,7 @@ final class ChaosFaults {
     };
   }
 
-  /** Repeatedly moves leadership away from one server, which gets its successor's writes late. */
+  /** Moves leadership back and forth, while delaying requests to the original leader. */
   private AutoCloseable transferLeadership() throws Exception {
     Machine old = server(machines.leaderIndex());
     List<Machine> others = others(old);
@@ -267,8 +269,9 @@ final class ChaosFaults {
   }
 
   /**
-   * Stops a supervisor for less than the lease. Its server sends a last renewal, and dies. The
-   * victim is a follower, because a new leader would wait a whole lease before the next attempt.
+   * Pauses a task supervisor for less than the lease, while its server sends a last renewal and is
+   * killed. The victim is a follower, because a new leader would wait a whole lease before the next
+   * attempt.
    */
   private AutoCloseable stallSupervisor() throws Exception {
     Machine victim = witness.awaitStart(ChaosJob.LONG, others(server(machines.leaderIndex())));
@@ -320,7 +323,7 @@ final class ChaosFaults {
         });
   }
 
-  /** Empty if the machine is not a member. */
+  /** The machine's Raft member id; empty if it is not a member. */
   private String idOf(Machine machine) {
     return Machines.cluster(server(0)).getMembersList().stream()
         .filter(member -> member.getAddress().equals(machine.address()))
@@ -355,7 +358,7 @@ final class ChaosFaults {
     for (Machine server : machines.servers()) {
       server.awaitReady();
     }
-    // A new server needs time in proportion to the history, so only a standstill is a failure.
+    // Catching up takes longer as the run history grows, so fail only if progress stops.
     long missing = Long.MAX_VALUE;
     while (!machines.isHealthy()) {
       long before = missing;
@@ -363,14 +366,14 @@ final class ChaosFaults {
       Await.until(
           "the cluster is healthy again",
           () -> {
-            Thread.sleep(300); // These calls take CPU from the server that is catching up.
+            Thread.sleep(300); // Poll slowly, to leave CPU for the server that is catching up.
             return machines.isHealthy() || missingRuns() < before || progressReports() > reports;
           });
       missing = Math.min(before - 1, missingRuns());
     }
   }
 
-  /** The number of runs stands still while a server copies the output of runs from its log. */
+  /** Counts catch-up log lines, which show progress while a server copies only task output. */
   private long progressReports() throws Exception {
     long count = 0;
     for (Machine server : machines.servers()) {

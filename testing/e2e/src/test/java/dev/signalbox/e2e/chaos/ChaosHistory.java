@@ -39,7 +39,7 @@ import java.util.concurrent.atomic.AtomicReference;
  * for linearizability. Each client stays with its server, and never repeats a write.
  */
 final class ChaosHistory implements AutoCloseable {
-  /** Longer than a server tries to forward a write. */
+  /** Longer than the time for which a server retries forwarding a write to the leader. */
   private static final int DEADLINE_S = 12;
 
   /** The checker's time grows exponentially with a key's writes whose outcome is unknown. */
@@ -47,7 +47,7 @@ final class ChaosHistory implements AutoCloseable {
 
   private static final int BACKOFF_MS_MAX = 400;
 
-  /** A key that exists, and how many more writes it takes. */
+  /** An existing key, with its remaining allowance of writes and of unknown-outcome writes. */
   private record Target(ChaosWorkload.Key key, Semaphore writes, Semaphore openWrites) {}
 
   private final Machines machines;
@@ -71,7 +71,7 @@ final class ChaosHistory implements AutoCloseable {
     this.numbers = numbers;
   }
 
-  /** Builds the checker. Skips the test without Go. */
+  /** Builds the linearizability checker. Skips the test if Go is not installed. */
   static void buildChecker() throws Exception {
     Shell.assumeInstalled("go");
     Shell.run("\"$0\"/testing/e2e/linearizability/build", Launcher.root().toString()).orThrow();
@@ -150,7 +150,7 @@ final class ChaosHistory implements AutoCloseable {
           boolean reachable = machines.servers().contains(server) && server.isConnected();
           long startNs = System.nanoTime();
           boolean answered = reachable && step.call();
-          // Slow calls lower the load, so that a starting server gets its share of few cores.
+          // Back off after slow calls, to leave CPU for a server that is starting.
           long tookMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
           Thread.sleep(answered ? Math.min(2 * tookMs, BACKOFF_MS_MAX) : BACKOFF_MS_MAX);
         }
@@ -173,7 +173,7 @@ final class ChaosHistory implements AutoCloseable {
       return send(key, workload.read(key));
     }
 
-    /** Changes the newest key, or creates one if that takes no more writes. */
+    /** Writes to the newest key, or creates a key if the newest has used up its writes. */
     boolean write() {
       List<Target> all = targets(workload);
       int unique = numbers.incrementAndGet();

@@ -2,7 +2,7 @@ package dev.signalbox.e2e.chaos;
 
 /** The jobs of {@link ChaosLoad}. Their tasks run the script of {@link ChaosWitness}. */
 enum ChaosJob {
-  /** Outlasts the lease, so that a fault leads to a second attempt while the first could live. */
+  /** Runs longer than a worker's lease, so that a retry could overlap the first attempt. */
   LONG("PRODUCES\nscript: exec bash TASK 48", 3),
   /** The first attempt of "flaky" fails. "last" exits with 9 if it gets a wrong artifact. */
   PIPELINE(
@@ -29,7 +29,7 @@ enum ChaosJob {
   LIMITED("queue: limited\nscript: exec bash TASK 6", 4),
   /** Submitted and cancelled by {@link ChaosHistory}. */
   RECORDED("script: exec bash TASK 1", 0),
-  /** Started by datasets. Its {@code on} comes from {@link ChaosDatasets}. */
+  /** Triggered by dataset updates. {@link ChaosDatasets} adds the {@code on} trigger. */
   CONSUMER("env: {UPDATES: '${run.updates}'}\nscript: exec bash TASK 0", 0),
   SCHEDULED("schedule: {every: 2s, catchup: all, overlap: allow}\nscript: exec bash TASK 1", 0);
 
@@ -45,12 +45,12 @@ enum ChaosJob {
     this.clients = clients;
   }
 
-  /** How many clients submit it, each one run at a time. */
+  /** How many clients submit this job, each one run at a time. */
   int clients() {
     return clients;
   }
 
-  /** The name of a job of this kind. Each submission has its own, which is also its request id. */
+  /** A unique job name for one submission, which also serves as its request id. */
   String jobName(int number) {
     return name() + "-" + number;
   }

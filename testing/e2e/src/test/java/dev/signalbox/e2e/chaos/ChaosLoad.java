@@ -126,7 +126,7 @@ final class ChaosLoad implements AutoCloseable {
     return new Followed(request, job, responses, page.getJobStatus().getCode());
   }
 
-  /** Any server must know how the run ended, unless it says that its answer may be old. */
+  /** Checks that any server reports the run's final state, unless it marks the response stale. */
   private void getAgain(Followed run) throws InterruptedException {
     String id = run.job().getId();
     var headers = new AtomicReference<Metadata>();

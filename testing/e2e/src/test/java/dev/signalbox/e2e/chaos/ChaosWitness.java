@@ -68,7 +68,7 @@ final class ChaosWitness {
     Files.createFile(directory.resolve("hurry"));
   }
 
-  /** Waits until a task gives a new sign of life on the machine. */
+  /** Waits until a task on the machine appends to the event file. */
   void awaitTaskOn(Machine machine) throws Exception {
     try (var file = new RandomAccessFile(events.toFile(), "r")) {
       file.seek(file.length());
@@ -116,7 +116,7 @@ final class ChaosWitness {
     return lives;
   }
 
-  /** Checks the rules that need no answer from a server. */
+  /** Checks the invariants that can be verified from the event file alone. */
   void check(ChaosReport report) throws IOException {
     Collection<Life> lives = lives().values();
     for (Life life : lives) {
@@ -138,7 +138,7 @@ final class ChaosWitness {
     }
   }
 
-  /** A limit that the load never reached was not tested. */
+  /** Counts how often concurrency limits were reached, to show that the load tested them. */
   void countLimitsReached(ChaosReport report) throws IOException {
     Collection<Life> lives = lives().values();
     report.add(Chaos.QUEUE_FULL, above(ChaosJob.QUEUE_LIMIT - 1, limited(lives), _ -> "").size());

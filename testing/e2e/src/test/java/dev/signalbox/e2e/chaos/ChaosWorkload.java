@@ -28,10 +28,11 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * The reads and writes of {@link ChaosHistory}. Their models are in testing/e2e/linearizability.
+ * The reads and writes of {@link ChaosHistory}. Their sequential specifications are in
+ * testing/e2e/linearizability.
  */
 enum ChaosWorkload {
-  /** Reads far outnumber writes, because a write that is applied twice must be seen twice. */
+  /** Reads far outnumber writes, because detecting a duplicate write takes a read of each copy. */
   VARIABLE(new Pace(2, 400, 30, 50), "set", "delete"),
   JOB(new Pace(1, 700, 200, 30), "apply", "pause", "resume"),
   /** The reads stay below the servers' limit of 50 rejected tokens a second. */
@@ -183,8 +184,8 @@ enum ChaosWorkload {
   }
 
   /**
-   * Tests the token with a read (checked after the read barrier) or a write (checked when its log
-   * entry is applied).
+   * Tests the token with a read or a write. Servers check a read's token after catching up with the
+   * leader, and a write's when its log entry is applied.
    */
   private static String useToken(Channel to) {
     try {

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.Locale;
 import javax.tools.ToolProvider;
 
-/** A change to one class of the product, compiled into a temporary copy of the build. */
+/** A deliberate bug that chaos tests must detect, compiled into a temporary copy of the build. */
 enum PlantedBug {
   /** Tasks outlive their lease, so attempts overlap. */
   IGNORE_LEASES(
@@ -38,7 +38,7 @@ enum PlantedBug {
       }
       return log.group().confirmLeadership().thenApply(_ -> index());
       """),
-  /** The state applies every copy of a forwarded command. */
+  /** The state machine applies a forwarded command again when it is resent. */
   FORWARD_TWICE(
       Kind.DELAYED_RESPONSES,
       "server",
@@ -99,12 +99,12 @@ enum PlantedBug {
     this.replacement = replacement;
   }
 
-  /** The fault that exposes it. */
+  /** The fault that exposes this bug. */
   Kind fault() {
     return fault;
   }
 
-  /** Creates the copy in a new directory, and returns that directory. */
+  /** Creates a copy of the build with this bug in a new directory, and returns that directory. */
   Path build(Path copy) throws Exception {
     Shell.run(COPY_BUILD, Launcher.root().toString(), copy.toString()).orThrow();
     Path classes = compile(copy.resolve("target/dist/planted"));

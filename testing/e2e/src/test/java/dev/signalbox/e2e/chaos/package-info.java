@@ -1,4 +1,4 @@
-/** Histories and invariants under random faults. */
+/** Tests linearizability and other invariants under random faults. */
 @NullMarked
 package dev.signalbox.e2e.chaos;
 

@@ -106,7 +106,7 @@ class ClusterTest {
     return jobs;
   }
 
-  /** Reads each run from another server than the one before. */
+  /** Checks that all runs succeeded, reading them from the servers in rotation. */
   private static void assertSucceeded(ThreeServers servers, List<Job> jobs) throws Exception {
     for (int i = 0; i < jobs.size(); i++) {
       Job job = jobs.get(i);

@@ -106,7 +106,7 @@ class FleetFailoverTest {
     return workers.stream().flatMap(worker -> worker.attempts.stream()).toList();
   }
 
-  /** Holds its attempts forever, and records whatever would have ended one. */
+  /** A fake worker whose attempts never finish. Records any event that would have ended one. */
   private static final class IdleWorker implements WorkerPort {
     private final Set<AttemptKey> attempts = ConcurrentHashMap.newKeySet();
     private final List<String> losses = new CopyOnWriteArrayList<>();

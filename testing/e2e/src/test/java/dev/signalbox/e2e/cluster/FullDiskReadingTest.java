@@ -32,7 +32,7 @@ class FullDiskReadingTest {
       Await.until("the task prints", () -> hasLine(servers.get(1), fetch));
 
       Machine full = servers.getFirst();
-      // The server may lag behind, or free a little space. The growing output outlasts both.
+      // Poll until the output outgrows the local copy: the server may lag, or free some space.
       Path copy = full.disk().resolve("data/output-copies/0/1-0-1.frames");
       Await.until(
           "it serves more than it has stored",

@@ -110,7 +110,7 @@ class LargeSnapshotJoinTest {
     }
   }
 
-  /** The state consists of runs with a script of 1 MB each that no worker can take. */
+  /** Starts a server whose snapshot is filled with unschedulable runs of 1 MB each. */
   private TestServer startWithSnapshot(int megabytes) throws Exception {
     TestServer server = TestServer.spawn(temp.resolve("a"), "--listen", TestServer.freeAddress());
     servers.add(server);
@@ -196,7 +196,8 @@ class LargeSnapshotJoinTest {
     for (int i = 0; !loadStopped; i++) {
       try {
         RunRequest request = Client.command("load" + i, "true");
-        // Some runs end during the join; starting a process for each would only cost CPU time.
+        // Let only every tenth run execute: some should end during the join, but processes cost
+        // CPU.
         submit(server, i % 10 == 0 ? request : waiting(request));
       } catch (StatusRuntimeException e) {
         if (!SERVER_DOWN.contains(e.getStatus().getCode())) {

@@ -137,7 +137,7 @@ public class LoadBalancerTest {
     String id = "r3";
     new ClusterClient("127.0.0.1:" + grpcPort).succeeds("submit", "--", "echo", "hello");
     String url = "http://127.0.0.1:" + httpPort;
-    // Once for each server.
+    // Send three requests, so that the load balancer routes one to each server.
     for (int i = 0; i < 3; i++) {
       assertThat(curl(url + "/v1/runs/" + id + "/logs?follow=true")).isEqualTo("hello\n");
     }

@@ -109,7 +109,7 @@ class MaintenanceTest {
       for (String gone : List.of(id, worker)) {
         jobs.add(leader.api().run(on(gone, "true")));
       }
-      // Placement has considered the earlier runs by the time that this one ends.
+      // Once this later run has ended, the scheduler must have considered the earlier ones.
       Client.fetchAll(leader, leader.api().run(on(id(leader), "true")).getToken());
       for (Job job : jobs) {
         assertThat(status(leader, job).getCode()).as(job.getId()).isEqualTo(JobStatus.Code.PENDING);

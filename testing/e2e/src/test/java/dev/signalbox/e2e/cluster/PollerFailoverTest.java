@@ -18,10 +18,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A poller sends numbered items while the leader is killed, and each run notes its item. */
+/** A polling job emits numbered events during leader kills. Each must start exactly one run. */
 @Timeout(1_800)
 class PollerFailoverTest {
-  /** The ids change with each poll, so only the state can prevent a second run for an item. */
+  /** Event ids differ between polls, so only the stored {@code state.last} prevents duplicates. */
   private static final String JOBS =
       """
       name: poll

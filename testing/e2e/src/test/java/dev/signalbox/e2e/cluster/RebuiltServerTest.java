@@ -87,7 +87,8 @@ class RebuiltServerTest {
   void aNewServerReplacesAPermanentlyLostOne() throws Exception {
     try (ThreeServers servers = ThreeServers.spawn(temp)) {
       String gone = ThreeServers.info(servers.get(2)).getNode();
-      // Until its own log names it as a member, a restart would join the cluster as a new server.
+      // Wait until the third server's log records its membership, or it would rejoin as a new
+      // server.
       Job first = servers.submit(echo("first"), "first");
       assertThat(state(servers.get(2), first)).isEqualTo(JobStatus.Code.SUCCEEDED);
       assertThat(remove(servers, gone)).contains("SB-CLUSTER-409").contains("stop it");

@@ -75,7 +75,7 @@ class RemoteFilesTest {
         outputs.add(withoutWarnings(nginx, "run", "examples/" + file));
       }
     }
-    // The machines have no Docker. FilesInContainersTest has containers.
+    // Only plan this example, because the machines have no Docker. See FilesInContainersTest.
     withoutWarnings(nginx, "job", "plan", "examples/container.yaml");
 
     ClusterClient haproxy = machines.cli(machines.addHaproxy());
@@ -193,7 +193,7 @@ class RemoteFilesTest {
     assertThat(cli.succeeds("run", "--asset", "backup.sh", "--", "sh", "backup.sh"))
         .isEqualTo("backed up\n");
 
-    // With other work on m1 and m2, an unpinned task would go to m3.
+    // Keep m1 and m2 busy, so that a task not pinned to its database's machine would go to m3.
     String count =
         "create table if not exists t(x); insert into t values (1); select count(*) from t";
     for (int run = 1; run <= 3; run++) {

@@ -1,4 +1,4 @@
-/** Several servers and workers. */
+/** End-to-end tests with several servers and workers. */
 @NullMarked
 package dev.signalbox.e2e.cluster;
 

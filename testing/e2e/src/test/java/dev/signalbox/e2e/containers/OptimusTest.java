@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** A project of Optimus is imported, planned, applied and run on a real Docker. */
+/** Imports a project of the Optimus orchestrator, and runs its jobs on a real Docker. */
 @Tag("slow")
 @Tag("docker")
 @Execution(ExecutionMode.CONCURRENT)

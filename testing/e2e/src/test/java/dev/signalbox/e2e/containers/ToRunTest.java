@@ -32,12 +32,12 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** TO RUN with a real Docker daemon. */
+/** Tests the SQL clause TO RUN, which passes rows through a container, on a real Docker. */
 @Tag("slow")
 @Tag("docker")
 @Timeout(300)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@SuppressWarnings("NullAway.Init") // JUnit calls start first.
+@SuppressWarnings("NullAway.Init") // The fields are set in start(), which JUnit runs first.
 class ToRunTest {
   private static final String COPY =
       "TO RUN IMAGE CMD 'sh', '-c', 'cp $SIGNALBOX_TO_RUN_INPUT $SIGNALBOX_TO_RUN_OUTPUT'";

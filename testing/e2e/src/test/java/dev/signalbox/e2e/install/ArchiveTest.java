@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @Tag("packages")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@SuppressWarnings("NullAway.Init") // JUnit calls start first.
+@SuppressWarnings("NullAway.Init") // The fields are set in start(), which JUnit runs first.
 class ArchiveTest {
   private static final String CERTIFICATES =
       """

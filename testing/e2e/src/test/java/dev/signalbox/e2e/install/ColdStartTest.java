@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The machines of a new cluster are switched on in any order. */
+/** Tests that a new cluster forms whatever order its servers start in. */
 @Tag("slow")
 @Timeout(180)
 class ColdStartTest {

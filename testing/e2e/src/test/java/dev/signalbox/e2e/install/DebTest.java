@@ -31,7 +31,7 @@ final class DebTest {
   private static final String SUPERVISORS = "pgrep -f 'keeper[.]Keeper'";
   private static final List<String> PLACES = List.of("server", "separate");
 
-  /** Prints each step when the test creates its file. Its temporary file must survive too. */
+  /** A task that prints each step once /srv/STEP exists. Its temp file must survive each step. */
   private static final String TASK =
       """
       echo started >>"/var/tmp/starts-$1"
@@ -125,7 +125,7 @@ final class DebTest {
     }
     assertThat(debian().file("/var/lib/signalbox")).isEmptyDirectory();
 
-    // From a directory that the service's user cannot enter.
+    // The command must work even from a directory that the service's user cannot enter.
     run("cd /root; " + OWNER + "auth init" + DATA + " >/srv/admin.token");
     // A restart on a loaded machine may take longer than the default lease.
     run("echo 'lease: 20m' >>/etc/signalbox/server.yaml");
@@ -134,7 +134,7 @@ final class DebTest {
             + TestServer.QUICK_COMPILER
             + " | tee -a /etc/signalbox/*.env");
     run("echo SIGNALBOX_WARM_UP=off >>/etc/signalbox/server.env");
-    // The address file is written when calls are served.
+    // systemctl must return only once the server is serving, as its address file shows.
     run("systemctl enable --now signalbox-server; test -s /var/lib/signalbox/server.address");
     assertThat(property("signalbox-server", "StatusText")).startsWith("Serving at 127.0.0.1:7070");
     String pid = property("signalbox-server", "MainPID");
@@ -145,7 +145,7 @@ final class DebTest {
     assertThat(run("find /var/lib/signalbox -user root")).isEmpty();
   }
 
-  /** The worker is not ready while its server is stopped. */
+  /** Starts the worker, and checks that it does not report ready while its server is stopped. */
   private void startWorker() throws Exception {
     run(
         """

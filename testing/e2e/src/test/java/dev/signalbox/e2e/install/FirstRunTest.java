@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** When bin/signalbox builds, and which build its programs run. */
+/** Tests when bin/signalbox rebuilds the project, and which build it then runs. */
 @Tag("slow")
 class FirstRunTest {
   private static final String RUN = "bin/signalbox list";
@@ -207,7 +207,7 @@ class FirstRunTest {
    * also open as descriptor 7.
    */
   private long startTraining() throws Exception {
-    // No delay, and a priority at which a busy machine still runs the training.
+    // Remove the start delay and raise the priority, so that training runs on a busy machine.
     checkout.output(
         "sed -i '/^  sleep 10$/d; /autogroup/d; s/nice -n 19/nice -n 1/' build/aot.dev.sh");
     checkout.output(RUN + " 7>&1");
@@ -216,7 +216,7 @@ class FirstRunTest {
   }
 
   private void awaitExit(long pid) throws Exception {
-    // A zombie has no arguments.
+    // Test cmdline, because it is also empty for a zombie process.
     await("! grep -qs . /proc/" + pid + "/cmdline");
   }
 

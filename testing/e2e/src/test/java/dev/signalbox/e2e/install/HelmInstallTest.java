@@ -139,7 +139,7 @@ class HelmInstallTest {
         .contains("signalbox_has_leader 1");
   }
 
-  /** The arguments of a command in the chart's notes, from these words on. */
+  /** Extracts the arguments of the command that starts with {@code words} in the chart's notes. */
   private static String[] commandIn(String notes, String words) {
     String line = notes.substring(notes.indexOf(words)).lines().findFirst().orElseThrow();
     return line.replaceAll(" > .*|'", "").split(" ", -1);
@@ -157,7 +157,7 @@ class HelmInstallTest {
     return run;
   }
 
-  /** A task that reports its start, and then counts until it is told to end. It has no retries. */
+  /** A task without retries that reports its start, and counts until the URL /end succeeds. */
   private static String task(String name, String witnessUrl) {
     return """
         %1$s:

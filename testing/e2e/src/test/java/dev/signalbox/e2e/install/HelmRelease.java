@@ -83,7 +83,7 @@ final class HelmRelease {
     addVolume(namespace.name());
   }
 
-  /** With an empty class, the volume is for claims that name none. */
+  /** Adds a volume. An empty class matches PersistentVolumeClaims without a storage class. */
   void addVolume(String storageClass) throws IOException {
     String name = namespace.name() + "-" + volumes++;
     String volume =

@@ -38,7 +38,7 @@ class InstallTest {
         """;
     Shell.run(install, Launcher.root().toString(), directory.toString()).orThrow();
     try (BareMachine machine = new BareMachine(directory.resolve("home"), prefix())) {
-      // In this mode, a JVM does not start without a usable cache.
+      // With AOTMode=on, a JVM fails to start unless its AOT cache is usable.
       String run =
           """
           export SIGNALBOX_CLI_OPTS=-XX:AOTMode=on SIGNALBOX_SERVER_OPTS=-XX:AOTMode=on
@@ -58,7 +58,9 @@ class InstallTest {
     assertThat(prefix()).isEmptyDirectory();
   }
 
-  /** A link to this checkout stands in for the clone, because the test above builds one. */
+  /**
+   * Uses a link to this checkout instead of a clone, since another test covers building a clone.
+   */
   @Test
   void theGuidesCommandsRunTheWeatherExample() throws Exception {
     HostPrograms.requireAsRoot("unshare");

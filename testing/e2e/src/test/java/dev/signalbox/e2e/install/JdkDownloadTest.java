@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** On a machine without a JDK, with a local HTTP server in place of the pinned sources. */
+/** Tests the automatic JDK download, with a local HTTP server in place of the real sites. */
 @Tag("slow")
 class JdkDownloadTest {
   private static final String NO_JDK = "unset JAVA_HOME; ";
@@ -68,7 +68,7 @@ class JdkDownloadTest {
     return "http://127.0.0.1:" + server.getAddress().getPort();
   }
 
-  /** Pins the current checksum of a file. */
+  /** Adds a file and its current checksum to the list of JDK download sources. */
   private void pin(String name, String format, String file) throws Exception {
     checkout.output(
         "echo $(uname -m) %s 7 %s $(sha256sum <www/%s | cut -c-64) %s/%s >>build/jdk-downloads.txt"
@@ -129,7 +129,8 @@ class JdkDownloadTest {
     pin("blocked", "tar.gz", "jdk.tar.gz");
     checkout.output("rm www/jdk.tar.gz; mkdir lib; cp -R ../jdk lib/jvm; tar -cf package.tar lib");
     byte[] tar = Files.readAllBytes(checkout.file("package.tar"));
-    // Five bytes, a zstd frame with a 128 KiB window and one uncompressed block, and five more.
+    // Fake a .conda file: a zstd frame (128 KiB window, one raw block), padded by 5 bytes each
+    // side.
     ByteBuffer conda = ByteBuffer.allocate(tar.length + 19).order(ByteOrder.LITTLE_ENDIAN);
     int block = tar.length << 3 | 1;
     conda.position(5).putInt(0xFD2FB528).put((byte) 0).put((byte) (7 << 3));

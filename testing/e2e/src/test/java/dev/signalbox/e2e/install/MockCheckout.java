@@ -11,9 +11,9 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Set;
 
-/** The real build scripts around one source file, with a Maven and a JDK that are shell scripts. */
+/** A fake checkout: the real build scripts, one source file, and stubs for Maven and the JDK. */
 final class MockCheckout {
-  /** The JDK has version 99, which the scripts then require, so that they find no real one. */
+  /** The stub JDK has version 99, and the scripts are set to require it, so no real JDK matches. */
   private static final String CREATE =
       """
       set -e
@@ -52,7 +52,7 @@ final class MockCheckout {
     return builder.start();
   }
 
-  /** Returns when every process has closed the line's output pipes. */
+  /** Runs a bash command, and waits until all its processes have closed stdout and stderr. */
   Launcher.Result run(String line) throws Exception {
     Process process =
         start(
@@ -65,14 +65,14 @@ final class MockCheckout {
     return new Launcher.Result(process.waitFor(), out, err);
   }
 
-  /** Runs a line that must succeed, and returns its standard output. */
+  /** Runs a bash command that must succeed, and returns its standard output. */
   String output(String line) throws Exception {
     Launcher.Result result = run(line);
     assertThat(result.exitCode()).as("%s: %s", line, result.err()).isZero();
     return result.out();
   }
 
-  /** Changes the source, late enough for a file system with a coarse clock to see it. */
+  /** Runs a command that edits the source, once file timestamps are newer than the last build. */
   void edit(String line) throws Exception {
     output(
         "until touch clock && [[ clock -nt target/dist/stamp && clock -nt target/dist/sources ]];"

@@ -101,7 +101,7 @@ class PackageContentsTest {
     assertThat(rows).hasSizeGreaterThan(40).allMatch(row -> row.length == 3);
     Pattern copyleft = Pattern.compile("(EPL|LGPL|MPL)-\\d\\.\\d");
     for (String[] row : rows) {
-      // LICENSE has the text of Apache-2.0.
+      // Apache-2.0 components need no licence text of their own, because LICENSE has it.
       if (!row[2].matches("(.* OR )?Apache-2\\.0") && !jarsContainNotices(notices, row[0])) {
         assertThat(notices.contains("\nNotice for " + row[1] + ":\n"))
             .as("add the notice of %s to build/package/licenses", row[1])
@@ -128,7 +128,7 @@ class PackageContentsTest {
     assertThat(libraries())
         .filteredOn(name -> name.endsWith(".jar") && !name.startsWith("signalbox-"))
         .containsExactlyInAnyOrderElementsOf(listed);
-    // Either would make two builds of one commit differ.
+    // A serial number or timestamp would make the build irreproducible.
     assertThat(sbom.has("serialNumber")).isFalse();
     assertThat(sbom.path("metadata").has("timestamp")).isFalse();
   }

@@ -33,7 +33,6 @@ final class Packages {
     return build("deb", "signalbox*.deb");
   }
 
-  /** The directory of the wheels. */
   static Path wheels() throws Exception {
     return build("wheels", "wheels");
   }

@@ -110,7 +110,7 @@ class PreparedTextsTest {
     assertThat(launch(lines, "", false)).hasSameSizeAs(lines).containsOnly("JVM");
   }
 
-  /** With a JVM option, the launcher leaves the text to the JVM. */
+  /** Setting a JVM option makes the launcher run the real CLI, which is the reference here. */
   @Tag("packages")
   @ParameterizedTest
   @CsvSource({">&-, 0", ">/dev/full, 2", ">&3, 141"})
@@ -131,7 +131,7 @@ class PreparedTextsTest {
     }
   }
 
-  /** The output of each line, if all of them exit with 0. */
+  /** Runs the launcher with each command line, and returns the outputs. All must exit with 0. */
   private List<String> launch(List<String> lines, String variables, boolean onTerminal)
       throws Exception {
     Files.write(directory.resolve("lines"), lines);
@@ -163,7 +163,7 @@ class PreparedTextsTest {
             Clock.system(ZoneOffset.UTC),
             List.of(),
             new LauncherStarter("", System.getenv()));
-    // The CLI has the help of the other programs, and the launcher asks for it in this way.
+    // Like the launcher, get the help of "server" and "worker" from the CLI's help command.
     String asked = line.replaceFirst("^(server|worker) .*", "help $1");
     assertThat(Cli.run(context, List.of(asked.split(" ", -1)))).as(line).isZero();
     return out.toString(StandardCharsets.UTF_8);

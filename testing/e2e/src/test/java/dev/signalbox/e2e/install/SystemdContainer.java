@@ -114,13 +114,13 @@ final class SystemdContainer {
     return result.output().strip();
   }
 
-  /** Ends all its processes, and removes its control groups. */
+  /** Stops the container's processes, and removes its cgroups. */
   void shutDown() throws Exception {
     process.getOutputStream().close();
     if (!process.waitFor(2, TimeUnit.MINUTES) || process.exitValue() != 0) {
       throw new AssertionError("the container was not cleaned up: " + Files.readString(log));
     }
-    // JUnit would warn of each symbolic link.
+    // Delete the tree here, because JUnit's cleanup would warn about each symbolic link.
     Shell.run("rm -rf --one-file-system \"$0\"", root.toString()).orThrow();
   }
 }

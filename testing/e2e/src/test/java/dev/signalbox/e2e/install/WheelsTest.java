@@ -23,7 +23,7 @@ class WheelsTest {
   private static final String PIP =
       "'my env/bin/python' -m pip install -q --no-index --find-links \"$PREFIX\" ";
 
-  /** The link is what uv and pipx put on the PATH. */
+  /** Installs the wheel, and symlinks its launcher as uv and pipx do. */
   private static final String INSTALL =
       "/usr/bin/python3 -m venv 'my env'; ln -s 'my env/bin/signalbox' .; " + PIP + "signalbox-cli";
 
@@ -82,7 +82,7 @@ class WheelsTest {
       machine.run("flock \"$0/lock\" true", caches.toString()).orThrow();
       assertThat(orphan).doesNotExist();
 
-      // In this mode, a JVM does not start with a cache that it cannot use.
+      // With AOTMode=on, a JVM fails to start unless its AOT cache is usable.
       String run =
           """
           export SIGNALBOX_CLI_OPTS=-XX:AOTMode=on SIGNALBOX_SERVER_OPTS=-XX:AOTMode=on

@@ -40,7 +40,7 @@ final class Airflow implements AutoCloseable {
     builder.environment().put("AIRFLOW_HOME", home.toString());
     builder.environment().put("AIRFLOW__CORE__LOAD_EXAMPLES", "False");
     builder.environment().put("AIRFLOW__CORE__EXECUTOR", "LocalExecutor");
-    // As Airflow's own tests do: several tasks at a time, with SQLite.
+    // Allow parallel tasks on SQLite, as Airflow's own tests do.
     builder.environment().put("_AIRFLOW__SKIP_DATABASE_EXECUTOR_COMPATIBILITY_CHECK", "1");
     Path out = home.resolve("scheduler.out");
     return new Airflow(
@@ -54,7 +54,7 @@ final class Airflow implements AutoCloseable {
     return Files.exists(log) ? Files.readString(log) : "";
   }
 
-  /** The tasks with their states, when all have ended. */
+  /** Waits for the DAG run to end, and returns each task's state. */
   String end() throws Exception {
     Await.until(
         "the DAG's run has ended", () -> !ask("SELECT state FROM dag_run").equals("running"));

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three servers in front of one Armada. */
+/** Tests a three-server cluster that caches the job states of one Armada batch scheduler. */
 @Tag("slow")
 @Timeout(300)
 @Tag("exhaustive")

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A server in front of an Armada, with the clients that Armada has released. */
+/** Tests Armada's released clients against a server that caches and relays for Armada. */
 @Tag("slow")
 class ArmadaTest {
   private static final int NO_PYTHON = 3;
@@ -207,7 +207,7 @@ class ArmadaTest {
     }
   }
 
-  /** All tasks have ended as they should, with one job each. */
+  /** Checks each Airflow task's final state, and that it submitted exactly one Armada job. */
   private static void check(Airflow airflow, List<ScriptedJobs.Submitted> jobs) throws Exception {
     assertThat(airflow.end())
         .isEqualTo("bad failed, either success, good success, long success, stopped failed");

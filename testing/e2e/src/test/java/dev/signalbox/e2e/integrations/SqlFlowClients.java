@@ -32,7 +32,7 @@ public final class SqlFlowClients {
   /** The outcome of one program, and how often the client slept between fetches. */
   public record Answer(List<Result> results, String code, String details, int sleeps) {}
 
-  /** A result: each cell as {@code TYPE REPR}, as Python has them. */
+  /** A result set, with each cell as its Python type and repr, such as "int 3". */
   public record Result(List<String> columns, List<List<String>> rows) {}
 
   /** Installs the clients if necessary. Skips the test if there is no suitable Python. */

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Model statements from the released {@code sqlflow} client. */
+/** Tests machine learning statements, such as TO TRAIN, from the released sqlflow client. */
 @Tag("slow")
 @Tag("python")
 @Timeout(400)
@@ -107,7 +107,7 @@ class SqlFlowModelsTest {
     server.api().cancel(CancelRequest.newBuilder().setRun(run).build());
     assertThat(printedAtExit()).contains("error CANCELLED").doesNotContain("Stored the model");
     String jobId = printed().replaceFirst("(?s).*?job (\\S+)\n.*", "$1");
-    // A process that is killed after its grace period cannot report this.
+    // The "cancelled" error shows that training stopped cleanly, instead of being killed.
     assertThat(Client.fetchAll(server, jobId).responses())
         .anyMatch(response -> response.getStatementEnd().getError().equals("cancelled"));
 

@@ -157,7 +157,7 @@ class SqlFlowTest {
       assertThat(answers.get(1).details())
           .startsWith("SB-SQL-422: statement 2 failed at line 2")
           .contains("Duplicate entry '1' for key");
-      // Each statement commits by itself.
+      // Statements autocommit, so the writes before the failed statement are kept.
       assertThat(answers.get(2).results().getFirst().rows()).containsExactly(List.of("int 3"));
       assertThat(answers.get(3).details())
           .startsWith("SB-SQL-422: statement 1 failed at line 2, column 6: You have an error");

@@ -55,7 +55,7 @@ final class WebhooksAndLineageTest {
     endpoint.createContext("/api/v1/lineage", this::receive);
     endpoint.start();
     String url = "http://127.0.0.1:" + endpoint.getAddress().getPort();
-    // The first leader gets 404, so only a later one can deliver.
+    // The first leader has a wrong OpenLineage URL, so only its successor can send the events.
     try (SecuredServer first =
             SecuredServer.embedded(dir.resolve("a"), "--openlineage.url", url + "/wrong");
         TestServer second = first.join(dir.resolve("b"), "--openlineage.url", url);

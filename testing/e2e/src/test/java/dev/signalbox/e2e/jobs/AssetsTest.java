@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Files travel with a job to its tasks, and can be seen afterwards. */
+/** Tests that a job's attached files (assets) reach its tasks, and can be viewed afterwards. */
 @Tag("slow")
 class AssetsTest {
   private static final Pattern BLOCK =

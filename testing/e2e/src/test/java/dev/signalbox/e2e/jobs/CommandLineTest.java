@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The command line with nothing set up but a directory. */
+/** Tests the CLI with no setup other than a data directory. */
 @Tag("slow")
 class CommandLineTest {
   @RegisterExtension static final Shared<TestServer> SHARED = Shared.server();

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Pools, approvals, task state and repetition through the command line. */
+/** Tests the CLI for concurrency pools, approvals, values kept between runs, and repeated tasks. */
 @Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ControlFlowCommandsTest {

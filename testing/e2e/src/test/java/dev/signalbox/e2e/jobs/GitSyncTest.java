@@ -188,7 +188,7 @@ class GitSyncTest {
     git.push(
         "cd jobs; echo '* filter=lfs' >.gitattributes; echo '$Id$' >.gitignore; ln -s .gitignore link; echo '{assets: {paths: [link]}, script: echo}' >a.yaml; cd ..");
 
-    // The task keeps its URL among its arguments, and so do the git processes that it starts.
+    // Kill the sync task and its git processes, which all have the URL in their arguments.
     git.beforeFetch(
         () ->
             ProcessHandle.allProcesses()

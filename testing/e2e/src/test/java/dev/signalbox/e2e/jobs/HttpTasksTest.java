@@ -19,7 +19,7 @@ import dev.signalbox.e2e.support.PolicyRuns;
 import dev.signalbox.api.v1.Run;
 
 
-/** A task type of an extension, on a separate worker of a secured server. */
+/** Tests the http task type on a standalone worker of a secured server. */
 @Tag("slow")
 class HttpTasksTest {
   private static final String TASKS = """

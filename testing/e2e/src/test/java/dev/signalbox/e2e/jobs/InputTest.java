@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code signalbox run -i}: what a command reads from its client. */
+/** Tests {@code signalbox run -i}, which forwards the client's stdin to the task. */
 @Tag("slow")
 @Timeout(300)
 class InputTest {

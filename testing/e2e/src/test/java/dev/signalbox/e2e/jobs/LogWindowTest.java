@@ -44,7 +44,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Log windows, results and {@code logs --tail --grep} in a cluster of three servers. */
+/** Tests paged log reads, SQL results and {@code logs --tail --grep} on three servers. */
 @Tag("slow")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class LogWindowTest {
@@ -60,7 +60,7 @@ class LogWindowTest {
   void connect(@TempDir Path directory) throws Exception {
     temp = directory;
     cluster = SHARED.get();
-    // A new server copies all output until it has caught up. These tests need one without a copy.
+    // Let new servers catch up: until then they copy all output, and tests need one with no copy.
     for (TestServer server : cluster.all()) {
       Await.until(
           "the earlier runs are copied",
@@ -74,7 +74,7 @@ class LogWindowTest {
 
   private String finished(RunRequest request) throws Exception {
     GetRequest run = GetRequest.newBuilder().setRun(submit(request)).build();
-    // If the leader is killed first, a follower takes the attempt as running until the election.
+    // Wait for every server: if the leader were killed now, a follower might not see the run's end.
     for (TestServer server : cluster.all()) {
       Await.until("the run's end", () -> server.api().get(run).hasEndTime());
     }
@@ -118,7 +118,7 @@ class LogWindowTest {
     }
   }
 
-  /** A search over REST. On a slow machine, it returns its matches in several windows. */
+  /** Searches a log over REST. On a slow machine, the matches may span several pages. */
   private static List<String> search(TestServer server, String run, String text) throws Exception {
     List<String> found = new ArrayList<>();
     var window = LogWindow.newBuilder().setNext("start");
@@ -240,7 +240,7 @@ class LogWindowTest {
     assertThat(get(other, export + results.get(1).getId()).body().lines().count())
         .isEqualTo(200_001);
 
-    // Damage that the index does not show is found while the file is being sent.
+    // Corruption in the middle of the output file must abort the download.
     TestServer holder = servers(run, true).getFirst();
     try (var file =
         FileChannel.open(file(holder, "output", run, "frames"), StandardOpenOption.WRITE)) {

@@ -51,7 +51,7 @@ class OutputBoundTest {
     }
   }
 
-  /** A part of a line, or a last one without an end, has no line feed. */
+  /** A log line's size, including its line feed unless it is partial or unterminated. */
   private static long bytes(LogLine line) {
     return (long) line.getText().length() + (line.getPartial() || line.getUnterminated() ? 0 : 1);
   }

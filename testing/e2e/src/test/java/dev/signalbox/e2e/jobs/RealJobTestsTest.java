@@ -139,7 +139,7 @@ class RealJobTestsTest {
       Shell.signal(signal, command.pid());
     }
     assertThat(output(command)).doesNotContain("passed", "SB-");
-    // A zombie has no command.
+    // Test command(), because it is also empty for a zombie process.
     Await.until(
         "all processes have ended",
         () -> processes.stream().noneMatch(each -> each.info().command().isPresent()));

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Retries, renames and marks through the command line. */
+/** Tests the CLI for retrying runs, renaming jobs and setting a task's outcome by hand. */
 @Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class RecoveryCommandsTest {

@@ -34,7 +34,7 @@ class RegisteredJobsTest {
     server.close();
   }
 
-  /** Runs lines as a reader of the documents would, in a directory of their own. */
+  /** Runs shell commands in a separate directory, as a reader of the documentation would. */
   private Shell.Result shell(String lines) throws Exception {
     String prepared =
         "cd \"$0\"; export SIGNALBOX_SERVER=%s; signalbox() { %s \"$@\"; }\n%s"

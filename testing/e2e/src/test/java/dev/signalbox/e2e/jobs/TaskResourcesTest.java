@@ -44,7 +44,7 @@ class TaskResourcesTest {
 
   @Test
   void aRetryGetsMoreMemoryAndTheRunShowsWhatItUsed() throws Exception {
-    // tail holds its whole input, which has no line end. The first attempt cannot end by itself.
+    // tail buffers the whole 90 MB line. The first attempt sleeps until the memory limit kills it.
     Files.writeString(
         temp.resolve("grow.yaml"),
         """

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Typed values on their way between real programs, DuckDB and the file system. */
+/** Tests that task outputs keep their types between programs, DuckDB and the file system. */
 @Tag("slow")
 class TypedValuesTest {
   @RegisterExtension static final Shared<TestServer> SHARED = Shared.server();

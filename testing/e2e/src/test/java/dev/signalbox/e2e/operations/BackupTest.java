@@ -242,7 +242,7 @@ public class BackupTest {
     try (TestServer server = TestServer.embedded(copy)) {
       Job other = running(server, Client.script("other", "echo other; sleep 600"));
       assertThat(other.getId()).isEqualTo(lost.getId());
-      // The log must be at least as long as when the token was issued.
+      // Grow the restored Raft log to at least its length when the run's token was issued.
       finished(server, Client.command("more", "true"));
       Client.Fetched fetched = Client.fetchAll(server, lost.getToken());
       assertThat(fetched.end()).startsWith("UNKNOWN");

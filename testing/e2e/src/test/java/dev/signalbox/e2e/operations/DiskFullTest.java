@@ -25,10 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * A disk that fills up while work is under way, and has room again. Needs the right to mount a
- * small disk of its own.
- */
+/** Tests a disk that fills up while tasks run, and is then freed. Requires permission to mount. */
 @Tag("slow")
 @Tag("root")
 class DiskFullTest {

@@ -212,7 +212,7 @@ class DoctorMachineTest {
     }
   }
 
-  /** A Docker daemon, and an API server without Argo that allows everything but reading logs. */
+  /** Mocks a Docker daemon, and a Kubernetes API without Argo that denies only reading logs. */
   private static void respond(HttpExchange exchange) throws IOException {
     String request = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
     boolean allowed = request.contains("\"namespace\":\"jobs\"") && !request.contains("\"log\"");

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** One namespace fills the state of a server with a small heap. */
+/** Tests one namespace exhausting its memory budget, on a server with a small heap. */
 @Tag("slow")
 @Tag("long")
 @Timeout(1_200)
@@ -161,7 +161,7 @@ class FullStateTest {
                 (2025 - n / 2) + (n % 2 == 0 ? "-06-30" : "-12-31")));
   }
 
-  /** Returns the first rejection. */
+  /** Adds items concurrently until the server rejects one, and returns that error. */
   private String fill(Filler filler) throws Exception {
     var next = new AtomicInteger();
     List<Future<String>> rejections = new ArrayList<>();

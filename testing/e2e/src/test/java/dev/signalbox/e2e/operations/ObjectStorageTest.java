@@ -121,7 +121,7 @@ class ObjectStorageTest {
     Await.until("the metric shows it", () -> Scraped.of(server).sum(FAILING) == 1);
   }
 
-  /** The hash of each kind of read. */
+  /** Reads a run's logs, rows and artifact over REST, and returns each response's hash by path. */
   private static Map<String, Integer> reads(TestServer server) throws Exception {
     Map<String, Integer> hashes = new TreeMap<>();
     for (String path :

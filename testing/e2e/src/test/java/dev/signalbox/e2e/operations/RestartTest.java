@@ -196,7 +196,7 @@ class RestartTest {
             .filter(RunManyResponse.Item::hasJob)
             .forEach(item -> acknowledged.add(item.getJob()));
       } catch (StatusRuntimeException e) {
-        // The server is dead: what it did not acknowledge may or may not be there.
+        // The server was killed, so an unacknowledged submission may or may not be stored.
         return;
       }
     }

@@ -87,7 +87,7 @@ class S3CredentialsTest {
         });
   }
 
-  /** Discards the exception with which the work ends when its socket is closed. */
+  /** Runs a callable on a virtual thread, ignoring the exception when its socket is closed. */
   private static void inBackground(Callable<Long> work) {
     Thread.startVirtualThread(new FutureTask<>(work));
   }

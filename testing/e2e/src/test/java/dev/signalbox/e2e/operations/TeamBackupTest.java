@@ -259,7 +259,7 @@ class TeamBackupTest {
       String before = ledger(runs, "alpha");
       out(cli("backup", "b"));
 
-      // The server is root, and could read the file.
+      // Root could still read the file, so the failure shows that backups use the team's OS user.
       Files.setAttribute(database("alpha"), "unix:mode", 0);
       try (var file = new RandomAccessFile(database("beta").toFile(), "rw")) {
         file.seek(file.length() / 2);

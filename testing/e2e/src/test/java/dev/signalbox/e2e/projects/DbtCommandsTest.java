@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Single nodes, windows, state, freshness and operations with a real dbt. */
+/** Tests dbt node selection, time windows, state, source freshness and operations on real dbt. */
 @Tag("slow")
 @Tag("dbt")
 @Timeout(900)

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Compares child tasks with the {@code run_results.json} of a real dbt. */
+/** Compares the task reported for each dbt node with a real dbt's {@code run_results.json}. */
 @Tag("slow")
 @Tag("dbt")
 @Timeout(900)
@@ -94,7 +94,7 @@ class DbtTasksTest {
 
   @Test
   void duckDb() throws Exception {
-    // Opening the pipe blocks until the test does the same.
+    // The model blocks on opening this named pipe until the test opens the other end.
     Path gate = temp.resolve("gate");
     Shell.run("mkfifo \"$0\"", gate.toString()).orThrow();
     project.write(

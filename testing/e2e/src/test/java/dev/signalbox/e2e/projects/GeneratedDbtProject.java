@@ -62,7 +62,7 @@ final class GeneratedDbtProject {
     return numbers.getOrDefault(name, 1);
   }
 
-  /** Returns the names of the numbers that it has changed. */
+  /** Changes random constants in the project, and returns their names. */
   Set<String> edit() {
     Set<String> edited = new TreeSet<>();
     for (int i = 0; i < 4; i++) {
@@ -73,7 +73,7 @@ final class GeneratedDbtProject {
     return edited;
   }
 
-  /** Rows for the table of faults. The last model always fails. */
+  /** Random rows for the {@code faults} table, which makes models fail. "last" always fails. */
   String faults() {
     return IntStream.range(0, CHAINS)
         .mapToObj(
@@ -128,7 +128,7 @@ final class GeneratedDbtProject {
       }
     }
     project.write("dbt/dbt_project.yml", settings.toString());
-    // The tests' PostgreSQL is older than MERGE.
+    // Use delete and insert, because the tests' PostgreSQL version has no MERGE.
     project.write(
         "dbt/macros/batch.sql",
         "{% macro postgres__get_incremental_microbatch_sql(a) %}{{ return(get_incremental_delete_insert_sql(a)) }}{% endmacro %}");

@@ -164,7 +164,7 @@ class CaReplacementTest {
               .getToken();
       underCalls(servers, fresh, () -> retire(a, fresh));
 
-      // The replay passes through all former CAs.
+      // A restart must work although the Raft log replays every earlier CA change.
       c.kill();
       c.restart();
       ok(Launcher.run("whoami", "--data-dir", c.dataDir().toString()));

@@ -111,7 +111,7 @@ ca() {
     assertThat(next.retired().verify(issue(next), now)).isEqualTo(SERVER);
     assertThatThrownBy(() -> next.retired().verify(issue(old), now))
         .isInstanceOf(CertificateException.class);
-    // Neither a subordinate CA nor copied link certificates may pass as the replacement CA.
+    // Neither a subordinate CA nor copied cross-signed certificates may pass as the new CA.
     for (List<X509Certificate> rest :
         List.of(
             sub.own().chain(), next.links(), List.of(sub.certificate(), next.links().getLast()))) {

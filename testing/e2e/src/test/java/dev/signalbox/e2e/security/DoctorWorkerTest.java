@@ -31,7 +31,7 @@ class DoctorWorkerTest {
               .out();
 
       assertThat(out).contains("has no join token", "clock").doesNotContain("not compared");
-      // Entries are written in order, so this one comes after any of doctor's.
+      // Audit entries are ordered, so once this one appears, any from "doctor" are there too.
       var _ = server.token("afterwards", "viewer:*");
       var audit = AuditGrpc.newBlockingStub(server.channel(server.admin));
       Supplier<String> entries = () -> audit.list(ListAuditRequest.getDefaultInstance()).toString();

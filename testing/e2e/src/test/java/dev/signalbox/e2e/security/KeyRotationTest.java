@@ -181,7 +181,7 @@ class KeyRotationTest {
     }
   }
 
-  /** Returns the server that was down. It and another one join after the first rotation. */
+  /** Adds two servers, rotates the key while one of them is down, and returns that one. */
   private TestServer rotateWhileAServerIsDown(SecuredServer cluster) throws Exception {
     TestServer late =
         started(cluster.join(temp.resolve("b"), "--listen", TestServer.freeAddress()));

@@ -30,7 +30,7 @@ import java.util.StringJoiner;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** Makes any call of the operation table with one token, over gRPC or over a REST route. */
+/** Calls any API method with a fixed token, over gRPC or REST. */
 record MatrixClient(String token, Channel channel, HttpClient http, String httpAddress) {
   /** The status in gRPC's terms, and the responses or the error as text. */
   record Outcome(Status.Code code, String text) {

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Data sources of namespaces, on a secured server with a separate worker. */
 @Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@SuppressWarnings("NullAway.Init") // JUnit calls start first.
+@SuppressWarnings("NullAway.Init") // The fields are set in start(), which JUnit runs first.
 class NamespaceDataSourcesTest {
   private Path temp;
   private SecuredServer server;

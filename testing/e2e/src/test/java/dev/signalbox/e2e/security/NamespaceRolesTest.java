@@ -446,7 +446,7 @@ class NamespaceRolesTest {
             "assets: [data.bin]\nscript: cp \"$SIGNALBOX_ASSETS/data.bin\" \"$PWD/copy.bin\"\nartifacts: [copy.bin]\n");
 
     cli("job", "apply", "-n", "etl", file.toString());
-    // The second upload finds the blob, and has only to prove that it has the content.
+    // The server already has this file, so the second upload only proves possession of it.
     cli("run", "-n", "etl", file.toString());
     cli("artifacts", "-n", "etl", "copy", "--into", temp.resolve("got").toString());
     try (Stream<Path> got = Files.walk(temp.resolve("got"))) {

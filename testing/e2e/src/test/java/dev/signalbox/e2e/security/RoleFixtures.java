@@ -125,7 +125,7 @@ final class RoleFixtures {
     return Objects.requireNonNull(values.get(name), "RoleFixtures has no " + name);
   }
 
-  /** A variable's value for a caller. */
+  /** The value of a role-matrix.txt placeholder for the given caller. */
   String get(String name, MatrixClient client) {
     return switch (name) {
       case "credential" -> client.token();

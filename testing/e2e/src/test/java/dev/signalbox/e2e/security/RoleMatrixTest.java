@@ -43,8 +43,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Makes every call of the operation table as each kind of caller, in two namespaces and over each
- * protocol. The calls come from the .proto files, and the expected roles from role-matrix.txt.
+ * Calls every API method as each kind of caller, in two namespaces and over each protocol. The
+ * methods come from the .proto files, and the expected roles from role-matrix.txt.
  */
 @Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -96,7 +96,7 @@ class RoleMatrixTest {
     add("no token", Grants.NONE, "");
     add("server join token", Grants.NONE, server.joinToken("server"));
     add("worker join token", Grants.NONE, server.joinToken("worker"));
-    // An API token needs a role, so this one stands for a caller with none in either namespace.
+    // Simulate a caller without roles by one in an unrelated namespace: a token needs some role.
     add(Role.ADMIN, "unrelated");
     for (NarrowRole role : NarrowRole.values()) {
       add(role.text(), Grants.of(role), server.token(role.text(), role.text() + ":*"));

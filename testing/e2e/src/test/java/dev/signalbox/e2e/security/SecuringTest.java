@@ -88,7 +88,8 @@ class SecuringTest {
                       .stub(AuthGrpc::newBlockingStub)
                       .enforce(EnforceAuthRequest.getDefaultInstance()))
           .hasMessageContaining("lock yourself out");
-      // This server learns of the change only from servers that reject plaintext by then.
+      // Keep one server down while TLS is enforced, so that it restarts to peers that reject
+      // plaintext.
       servers.get(0).kill();
       Await.until("a survivor leads", () -> cli("auth", "enforce").exitCode() == 0);
 

@@ -159,7 +159,7 @@ final class SingleSignOnTest {
     var _ = browser.submit(signIn(browser, url, user), button + "=x");
   }
 
-  /** Starts on the first server and polls the second. */
+  /** Starts an OAuth device login on the first server, and polls the second for the result. */
   private String deviceLogin(String user, String button) throws Exception {
     DeviceLogin login =
         SsoGrpc.newBlockingStub(first.channel(""))

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Identity tokens and referenced secrets on one server, against mocks of the clouds. */
+/** Tests tasks' identity tokens and externally stored secrets, against mock cloud providers. */
 @Tag("slow")
 class TaskIdentityTest {
   private static final String VALUE = "value-from-the-store";

@@ -16,7 +16,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests copy tasks on a server, which supplies the target's login and each append's id. */
+/**
+ * Tests tasks that copy rows into a table. The server supplies the target's credentials, and an id
+ * that makes each append idempotent.
+ */
 @Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class CopyTest {

@@ -1,6 +1,6 @@
 package dev.signalbox.e2e.sql;
 
-/** A program that loads both native libraries of extended SQL, for tests of packages and images. */
+/** A SQL program that loads the XGBoost and OR-Tools native libraries, to test packaging. */
 public final class NativeStatements {
   /** One line with only single quotes, so that it can be embedded in a shell command or YAML. */
   public static final String PROGRAM =

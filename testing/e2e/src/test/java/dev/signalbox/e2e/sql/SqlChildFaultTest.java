@@ -95,7 +95,7 @@ class SqlChildFaultTest {
     assertNoneIsLeft();
   }
 
-  /** The server is untouched, and the default database is free. */
+  /** Checks that the server still runs SQL, and that the default database is not locked. */
   private static void assertServes(TestServer server) throws Exception {
     Job job = server.api().run(Client.sql("after", "select 3", "default"));
     assertThat(Client.fetchAll(server, job.getToken()).last().getJobStatus().getCode())

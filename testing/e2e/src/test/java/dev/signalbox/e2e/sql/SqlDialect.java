@@ -41,7 +41,6 @@ enum SqlDialect {
     };
   }
 
-  /** SQLite has no type for these. */
   boolean hasDecimalsAndDates() {
     return this != SQLITE;
   }

@@ -149,7 +149,7 @@ class WholeValuesTest {
     return row;
   }
 
-  /** A row of many small cells that together exceed one output frame. */
+  /** A row of many small cells that together exceed the size limit of one output record. */
   private List<Cell> wide(SqlDialect dialect) {
     List<Cell> row = new ArrayList<>();
     for (int i = 0; i < dialect.columnsMax; i++) {
@@ -225,7 +225,7 @@ class WholeValuesTest {
     return new String(json, UTF_8).replace("\n]\n[", "\n],\n[");
   }
 
-  /** The only row of the next stream. */
+  /** Reads the single row of the next Arrow stream. */
   private static List<@Nullable String> arrow(ByteArrayInputStream streams) throws Exception {
     try (BufferAllocator allocator = new RootAllocator();
         ArrowStreamReader reader = new ArrowStreamReader(streams, allocator)) {

@@ -90,7 +90,7 @@ public final class CliScript {
         strings(process.resolve("environ")).stream()
             .map(entry -> entry.split("=", 2))
             .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1]));
-    // The first two are bash and the script.
+    // Skip the first two arguments, which are bash and the script's path.
     List<String> arguments = strings(process.resolve("cmdline")).stream().skip(2).toList();
     var cli = new EmbeddedCli(process.resolve("cwd").toRealPath(), environment, arguments);
     if (!cli.canRun()) {

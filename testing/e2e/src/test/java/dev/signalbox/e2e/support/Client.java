@@ -63,8 +63,8 @@ public final class Client {
   }
 
   /**
-   * Everything from the token to the end, across restarts of the server; the last response carries
-   * the status.
+   * Fetches a run's output from the token to its end, retrying across server restarts. The last
+   * response has the run's status.
    */
   public static Fetched fetchAll(TestServer server, String token) throws Exception {
     List<Response> responses = new ArrayList<>();

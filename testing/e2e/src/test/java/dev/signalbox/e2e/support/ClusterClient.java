@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The command line in a working directory, pointed at some servers. */
+/** Runs the CLI in a working directory, against the given server addresses. */
 public record ClusterClient(String addresses, Path directory) {
   public ClusterClient(String addresses) {
     this(addresses, Launcher.root());

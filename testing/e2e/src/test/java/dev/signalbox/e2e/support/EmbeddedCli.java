@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
 
-/** One command line of the CLI, which runs in the test's JVM if that makes no difference. */
+/** A CLI invocation that runs inside the test's JVM, if it would behave as in its own process. */
 record EmbeddedCli(Path directory, Map<String, String> environment, List<String> arguments) {
   /** Commands that are separate programs, or start one that inherits streams or environment. */
   private static final Pattern NEEDS_PROCESS =
@@ -23,7 +23,7 @@ record EmbeddedCli(Path directory, Map<String, String> environment, List<String>
           "(server|worker|restore|cluster recover|auth bootstrap|backup (verify|restore-database)"
               + "|test|ui|import|doctor.* --(config|worker|data-dir))\\b");
 
-  /** The launcher or the JVM reads these. */
+  /** Variables that only take effect in a new process, because the launcher or JVM reads them. */
   private static final List<String> JVM_VARIABLES =
       List.of("SIGNALBOX_CLI_OPTS", "JAVA_TOOL_OPTIONS", "LC_ALL", "TZ");
 

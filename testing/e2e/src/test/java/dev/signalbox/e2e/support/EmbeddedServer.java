@@ -21,8 +21,8 @@ final class EmbeddedServer {
       throw new IllegalArgumentException(result.toString());
     }
     server = Server.start(loaded.config(), loaded.local(), SystemdService.none(), LocalWorker::new);
-    // This process loses a POSIX lock when any of its threads closes the file, as the CLI does.
-    // Without the file, the CLI takes the directory to be in use.
+    // Delete the lock file: a CLI in this JVM would release the POSIX lock by closing the file.
+    // Without the file, the CLI assumes that the directory is in use.
     Files.delete(loaded.config().dataDir().resolve("server.lock"));
   }
 
@@ -31,7 +31,7 @@ final class EmbeddedServer {
     server.close();
   }
 
-  /** Skips the hand-over to the other servers. */
+  /** Stops the server without first handing its duties over to the other servers. */
   void close() {
     server.closeWithoutSignOff();
   }

@@ -39,7 +39,7 @@ public final class GitServer implements AutoCloseable {
     start(http);
   }
 
-  /** Also serves it over HTTPS, with {@link #certificate}. Returns that URL. */
+  /** Also serves the repository over HTTPS with {@link #certificate}, and returns that URL. */
   public String startHttps() throws Exception {
     String keytool =
         "'"

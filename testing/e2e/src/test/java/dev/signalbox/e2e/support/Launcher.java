@@ -32,7 +32,7 @@ public final class Launcher {
     return root().resolve("bin/signalbox");
   }
 
-  /** Embedded programs start their children with the launcher that this property names. */
+  /** Sets the launcher path with which servers and CLIs in this JVM start child processes. */
   static void announce() {
     System.setProperty("signalbox.launcher", path().toString());
   }
@@ -63,7 +63,6 @@ public final class Launcher {
     return runWith(directory, Map.of(), arguments);
   }
 
-  /** Runs a command with extra environment variables. */
   public static Result runWith(Path directory, Map<String, String> variables, String... arguments)
       throws Exception {
     Map<String, String> environment = new HashMap<>(System.getenv());

@@ -118,7 +118,7 @@ public final class Machine {
         channel, MetadataUtils.newAttachHeadersInterceptor(headers));
   }
 
-  /** Starts to connect if there is no connection. */
+  /** Whether the gRPC channel is connected. If not, starts connecting. */
   public boolean isConnected() {
     ConnectivityState state = channel.getState(true);
     if (state == ConnectivityState.TRANSIENT_FAILURE) {
@@ -163,7 +163,9 @@ public final class Machine {
     connect();
   }
 
-  /** Kills all processes. The link goes first, so that no peer sees a connection close. */
+  /**
+   * Kills all processes. Removes the network link first, so that no peer sees a connection close.
+   */
   public void powerOff() throws Exception {
     rack.run("ip link del $0", "port" + number);
     halt();
@@ -222,7 +224,7 @@ public final class Machine {
     return new Delay(Rack.hold(command));
   }
 
-  /** A running delay.py. */
+  /** A running delay.py process, which relays packets with a delay. */
   public record Delay(Process relay) implements Closeable {
     /** Changes the delay of later packets. */
     public void set(int delayMs) throws IOException {
@@ -341,12 +343,12 @@ public final class Machine {
         signal);
   }
 
-  /** Sends KILL to the service, and waits until it has ended. */
+  /** Sends SIGKILL to the machine's service, and waits for it to exit. */
   public void kill() throws Exception {
     end("KILL");
   }
 
-  /** Sends TERM to the service, and waits until it has ended. */
+  /** Sends SIGTERM to the machine's service, and waits for it to exit. */
   public void stop() throws Exception {
     end("TERM");
   }

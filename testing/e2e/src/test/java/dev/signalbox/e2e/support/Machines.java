@@ -169,7 +169,6 @@ public final class Machines implements AutoCloseable {
     }
   }
 
-  /** Takes a server off the list of {@link #servers}. */
   public void forget(Machine server) {
     servers.remove(server);
   }

@@ -31,7 +31,7 @@ public final class MariaDbServer {
       config.addArg("--user=root");
     }
     Path setup = Files.createTempFile("mariadb", ".sql");
-    // Users without a name would match before ours.
+    // Drop the anonymous user, which would match logins before the test's user does.
     Files.writeString(
         setup,
         """

@@ -75,7 +75,7 @@ public final class MockCloud implements AutoCloseable {
     }
   }
 
-  /** Throws unless the issuer has signed it, and it has not expired. */
+  /** Verifies a token's signature and expiry, and returns its JWT claims. */
   public JWTClaimsSet verify(String token) throws Exception {
     JsonObject discovery =
         JSON.fromJson(get(issuer + "/.well-known/openid-configuration"), JsonObject.class);

@@ -19,10 +19,10 @@ public final class Ports {
   private static final int FIRST = 20_000;
   private static final int END = 30_000;
 
-  /** A server that listens on {@code PORT+} takes the following ports. */
+  /** Ports per reservation: a server told to listen on {@code PORT+} may use the next ones too. */
   private static final int BLOCK = 20;
 
-  /** Held until the JVM exits. */
+  /** UDP sockets that lock the reserved ports until the JVM exits. */
   private static final List<DatagramSocket> LOCKS = new ArrayList<>();
 
   private Ports() {}

@@ -81,17 +81,17 @@ public final class Rack implements AutoCloseable {
     return RANGE + subnet + "." + host;
   }
 
-  /** The start of a command line that runs in the rack. */
+  /** The command prefix that enters this object's network and mount namespaces. */
   List<String> enter() {
     return List.of("nsenter", "--target", "" + holder.pid(), "--net", "--mount");
   }
 
-  /** Runs a bash script in the rack, with arguments from {@code $0} on. */
+  /** Runs a bash script in these Linux namespaces, with arguments from {@code $0} on. */
   void run(String script, String... arguments) throws Exception {
     Shell.runIn(enter(), "set -e; " + script, arguments).orThrow();
   }
 
-  /** Where the test JVM finds a path that is mounted only in the rack. */
+  /** The path by which the test JVM reaches a file in this mount namespace. */
   Path fromOutside(Path path) {
     return Path.of("/proc/" + holder.pid() + "/root" + path);
   }

@@ -43,7 +43,6 @@ public record Scraped(String text) {
     return names;
   }
 
-  /** The type of each metric. */
   public Map<String, String> types() {
     Map<String, String> types = new TreeMap<>();
     text.lines()

@@ -62,7 +62,9 @@ public final class SecuredServer implements AutoCloseable {
     http = httpClient(caFile);
   }
 
-  /** Every namespace may run tasks as the server's user. */
+  /**
+   * Starts a secured server in this JVM, where any namespace may run tasks as the server's user.
+   */
   public static SecuredServer embedded(Path dataDir, String... arguments) throws Exception {
     return secure(TestServer.embedded(dataDir, arguments));
   }
@@ -72,7 +74,7 @@ public final class SecuredServer implements AutoCloseable {
     return secure(TestServer.spawn(dataDir, arguments));
   }
 
-  /** Secures the cluster of a running server, which is closed with the result. */
+  /** Secures a running server's cluster. Closing the returned object also closes the server. */
   public static SecuredServer secure(TestServer node) throws Exception {
     SecuredServer server = secureWithoutPolicy(node);
     server.allowTasks("*");
@@ -177,7 +179,6 @@ public final class SecuredServer implements AutoCloseable {
     return http.send(request.build(), body);
   }
 
-  /** Runs the CLI with a token. */
   public Launcher.Result cli(String token, String... arguments) throws Exception {
     return Launcher.runWith(
         Launcher.root(),
@@ -195,7 +196,6 @@ public final class SecuredServer implements AutoCloseable {
     }
   }
 
-  /** What the server has logged. */
   public String log() throws IOException {
     return logOf(node.dataDir());
   }

@@ -80,7 +80,7 @@ public final class Shared<T extends AutoCloseable>
   }
 
   @Override
-  @SuppressWarnings("unchecked") // Each kind has one type.
+  @SuppressWarnings("unchecked") // Each key of the store always holds the same type.
   public void beforeEach(ExtensionContext context) {
     slot =
         (Slot<T>)

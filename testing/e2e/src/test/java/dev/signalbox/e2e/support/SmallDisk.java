@@ -56,7 +56,6 @@ public final class SmallDisk implements AutoCloseable {
     }
   }
 
-  /** Frees the space that {@link #fill} took. */
   public void free() throws IOException {
     Files.deleteIfExists(filler);
   }

@@ -84,7 +84,6 @@ public final class TestServer implements AutoCloseable {
     return new TestServer(Launcher.path(), dataDir, Map.of("SIGNALBOX_WARM_UP", "on"), arguments);
   }
 
-  /** Spawns a server with extra environment variables. */
   public static TestServer spawnWith(
       Map<String, String> variables, Path dataDir, String... arguments) throws Exception {
     Map<String, String> all = new TreeMap<>(variables);
@@ -178,7 +177,6 @@ public final class TestServer implements AutoCloseable {
     return SignalboxGrpc.newBlockingStub(channel).withDeadlineAfter(70, TimeUnit.SECONDS);
   }
 
-  /** A stub of another service on the same port. */
   public <T> T stub(Function<Channel, T> of) {
     return of.apply(channel);
   }
@@ -219,7 +217,7 @@ public final class TestServer implements AutoCloseable {
     builder.environment().put("SIGNALBOX_SERVER_OPTS", QUICK_COMPILER + " " + LARGE_FIRST_HEAP);
     builder.environment().putAll(variables);
     Process started = builder.start();
-    // Before the wait, so that a test can read the exit code of a start that fails.
+    // Assign this before waiting, so that a test can read the exit code of a failed start.
     process = started;
     try {
       Await.until(
@@ -243,7 +241,7 @@ public final class TestServer implements AutoCloseable {
     stop();
   }
 
-  /** Stops it cleanly: a process gets SIGTERM. */
+  /** Stops the server cleanly, with SIGTERM if it is a separate process. */
   public void stop() {
     channel.shutdownNow();
     if (embedded != null) {
@@ -255,7 +253,7 @@ public final class TestServer implements AutoCloseable {
     }
   }
 
-  /** Ends it in the quickest way, together with its task supervisor. */
+  /** Stops the server as quickly as possible, and kills its task supervisor. */
   public void discard() throws IOException {
     if (process != null) {
       process.destroyForcibly().onExit().join();

@@ -60,7 +60,6 @@ public final class Witness {
         .toList();
   }
 
-  /** How many attempts have begun. */
   public long begun() throws IOException {
     return signs().stream().filter(sign -> sign.moment().equals("begins")).count();
   }
