@@ -25,7 +25,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 
-/** Valid bytes from which the fuzzer starts. Entries and snapshots come from releases' replays. */
+/** Valid initial inputs for the fuzzer. Entries and snapshots come from recorded Raft logs. */
 final class CodecSeeds {
   private static final List<Release> RELEASES =
       List.of(

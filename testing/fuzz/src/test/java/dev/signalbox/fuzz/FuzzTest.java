@@ -33,7 +33,7 @@ class FuzzTest {
   /** A file to try instead of fuzzing, such as one that an earlier run has saved. */
   private static final String INPUT = System.getProperty("signalbox.fuzz.input", "");
 
-  /** These look for injection into the network, files, SQL and so on. Parsers reach none. */
+  /** Jazzer's injection detectors (network, files, SQL and so on), which parsers never trigger. */
   private static final List<String> SANITIZERS =
       List.of(
           "ClojureLangHooks",

@@ -5,9 +5,7 @@ import java.util.Locale;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/**
- * What is fuzzed. A check throws if the input shows a bug, and returns if it is rejected properly.
- */
+/** The fuzz targets. Each check throws on a bug, but not on properly rejected input. */
 enum Target {
   CONDITION(TextChecks::condition, TextSeeds::conditions),
   CRON(TextChecks::cron, TextSeeds::cronRules),

@@ -75,7 +75,7 @@ final class TextChecks {
     try {
       times = new ScheduleTimes(schedule);
     } catch (IllegalArgumentException e) {
-      // Not a subclass such as NumberFormatException, whose message is not written for users.
+      // Rethrow subclasses such as NumberFormatException, whose messages are not for users.
       if (!e.getClass().equals(IllegalArgumentException.class)) {
         throw e;
       }
@@ -102,7 +102,7 @@ final class TextChecks {
     }
   }
 
-  /** An extended statement is accepted, or rejected with a code and a place within it. */
+  /** Checks that a statement parses, or is rejected with an error code and a valid position. */
   static void extendedSql(byte[] input) {
     String program = new String(input, UTF_8);
     for (Dialect dialect : List.of(Dialect.DUCKDB, Dialect.MYSQL)) {
@@ -120,7 +120,7 @@ final class TextChecks {
     }
   }
 
-  /** In every dialect, the parts give the program back, and each body lies within its part. */
+  /** Checks in every dialect that splitting loses no text, and that statement offsets are valid. */
   static void sql(byte[] input) {
     String program = new String(input, UTF_8);
     for (Dialect dialect : Dialect.values()) {

@@ -30,13 +30,13 @@ public enum Bug {
   DEPOSED_LEADER_RENEWS,
   /** A worker reports an attempt's end before its output is copied to another machine. */
   END_BEFORE_COPY,
-  /** A server resends a forwarded command without its number. */
+  /** A server resends a forwarded command without the sequence number that deduplicates it. */
   FORWARDED_TWICE,
-  /** A server answers reads without the barrier. */
+  /** A server answers reads without first applying all acknowledged writes. */
   READ_WITHOUT_BARRIER,
   /** A client repeats a dataset update without a request id. */
   UPDATE_WITHOUT_ID,
-  /** A worker's report sometimes lacks the updates that its task has announced. */
+  /** A worker's report sometimes lacks the dataset updates that its task has announced. */
   ANNOUNCEMENT_DROPPED;
 
   /** The workload that exposes this bug. */

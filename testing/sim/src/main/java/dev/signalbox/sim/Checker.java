@@ -229,8 +229,8 @@ final class Checker implements SimLog.Witness {
   }
 
   /**
-   * Checks pauses and limits for a run that has just started. The same command cannot also have
-   * paused its job.
+   * Checks that a run that has just started has no paused job and exceeds no limit. No command both
+   * starts a run and pauses its job, so the state after the command suffices.
    */
   private void begins(Run run) {
     boolean ofARegisteredJob = run.submission().origin().version() > 0;
@@ -414,7 +414,7 @@ final class Checker implements SimLog.Witness {
     return text.toString();
   }
 
-  /** Clears the flag that raising the feature level sets on live runs. */
+  /** Clears PREDATES_LEVEL_5, which a cluster upgrade sets on live runs. */
   private static Submission unmarked(Submission run) {
     return run.withFormOf(run.spec().with(TaskOption.PREDATES_LEVEL_5, false));
   }

@@ -134,7 +134,7 @@ final class Clients {
       submission = specs.submission(requestId, fetchTimeoutMs, fetched);
     }
     if (!SubmissionCheck.check(submission).isEmpty()) {
-      return; // The API would reject it too.
+      return; // The API would reject this invalid submission too.
     }
     if (!requestId.isEmpty()) {
       withIds.add(submission);

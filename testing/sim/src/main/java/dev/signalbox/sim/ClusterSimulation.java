@@ -15,7 +15,7 @@ final class ClusterSimulation implements SimulatedSystem {
   private static final long PEACE_MS = 10 * 60_000;
   private static final long TROUBLE_MS = 1_200;
 
-  /** Longer than a lease with its margin. */
+  /** The longest outage. It exceeds a worker's lease plus its safety margin. */
   private static final int AWAY_MS_MAX = 9_000;
 
   private final Simulation.Settings settings;

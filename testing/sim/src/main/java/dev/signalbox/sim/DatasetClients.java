@@ -32,8 +32,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Runs, changes and pauses {@link DatasetJobs}, and sends and repeats outside updates. In the quiet
- * phase it only resumes jobs, and releases their waits behind failed runs.
+ * Runs, changes and pauses {@link DatasetJobs}, and sends and resends external dataset updates.
+ * Once faults stop, it only resumes jobs and unblocks those that wait for a failed run.
  */
 final class DatasetClients {
   private static final int LIVE_RUNS_MAX = 8;
@@ -48,7 +48,10 @@ final class DatasetClients {
   private final DatasetJobs jobs;
   private final List<Announcement> sent = new ArrayList<>();
 
-  /** One update without a window completes all windows, so many seeds have none. */
+  /**
+   * The chance that an update has a time window. Often 1, because a single update without a window
+   * marks the dataset complete for all windows.
+   */
   private final double windowProbability;
 
   DatasetClients(World world, Checker checker, Supplier<? extends Served> server, Bug bug) {

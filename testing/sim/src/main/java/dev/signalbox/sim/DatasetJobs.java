@@ -11,19 +11,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/**
- * Generates producers and consumers. A consumer produces only datasets of later consumers, so there
- * is no cycle.
- */
+/** Generates jobs that write and read datasets. Data flows only to later jobs, to avoid cycles. */
 final class DatasetJobs {
   static final List<String> SOURCES = List.of("a", "b", "c");
 
-  /** Only the first one's backfills include the downstream jobs. */
+  /** The jobs that write the source datasets. Only producer0's backfills trigger other jobs. */
   static final List<String> PRODUCERS = List.of("producer0", "producer1");
 
   static final List<String> CONSUMERS = List.of("consumer0", "consumer1", "consumer2");
 
-  /** The task that announces an update at run time. */
+  /** The task that reports a dataset update at run time. */
   static final String ANNOUNCER = "announce";
 
   static final String ANNOUNCED = "c";
@@ -33,7 +30,10 @@ final class DatasetJobs {
     this.world = world;
   }
 
-  /** Adds the announcement to a worker's report, also of a failure. The fake engine makes none. */
+  /**
+   * Adds a dataset update to the end report of {@link #ANNOUNCER}, even after a failure, because
+   * the fake engine reports no updates.
+   */
   static Command withAnnouncement(Command command) {
     return (command instanceof AttemptCommand.ReportEnded end && end.key().task().equals(ANNOUNCER))
         ? new AttemptCommand.ReportEnded(

@@ -28,7 +28,9 @@ final class DatasetTriggerRules {
   private static final Pattern UPDATE =
       Pattern.compile("\"dataset\":\"(\\w+)\".*?\"number\":(\\d+)");
 
-  /** The day is empty if the update has no window, or the job ignores it. */
+  /**
+   * A dataset update. {@code day} is empty if it has no time window, or the job ignores windows.
+   */
   private record Update(String dataset, long number, String day) {
     String id() {
       return dataset + "#" + number;
@@ -216,7 +218,7 @@ final class DatasetTriggerRules {
                         && names.stream().allMatch(name -> covers(name, day))));
   }
 
-  /** The disjunctive normal form. */
+  /** Returns the condition in disjunctive normal form: an OR of ANDs of dataset names. */
   private static List<List<String>> alternatives(DatasetCondition condition) {
     if (!condition.dataset().isEmpty()) {
       return List.of(List.of(condition.dataset()));

@@ -27,8 +27,9 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * Submits {@link FlowJobs}, answers approvals, resizes pools, sets task state, marks and cancels.
- * In the quiet phase it only answers, and makes the pools large enough for every task.
+ * Submits {@link FlowJobs}, answers approvals, resizes pools, sets tasks' stored values, overrides
+ * task results and cancels runs. Once faults stop, it only answers approvals and enlarges pools to
+ * fit every task.
  */
 final class FlowClients {
   private static final String JOB = "flow";

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 
-/** Generates job files with trigger rules, outcomes, pools, waits, approvals and task state. */
+/** Generates jobs with trigger rules, exit codes, pools, waits, approvals and stored values. */
 final class FlowJobs {
   static final List<String> POOLS = List.of("p0", "p1");
   static final List<String> REGISTERED = List.of("inner0", "inner1", "inner2");
@@ -22,7 +22,7 @@ final class FlowJobs {
     this.world = world;
   }
 
-  /** A program's outputs: for each variable {@code COUNT_name}, its value plus one. */
+  /** Returns a fake task's outputs: for each variable {@code COUNT_name}, its value plus one. */
   static Map<String, String> outputs(TaskSpec task) {
     Map<String, String> outputs = new TreeMap<>();
     task.env()

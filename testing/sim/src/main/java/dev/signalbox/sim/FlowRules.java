@@ -34,8 +34,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Checks limits, trigger rules, approvals, task state and started jobs. Its model follows the
- * commands and events in order, and uses none of the state machine's counters or rules.
+ * Checks limits, trigger rules, approvals, tasks' stored values and jobs that tasks start. It
+ * builds its own model from commands and events, independent of the state machine's logic.
  */
 final class FlowRules {
   private record Ref(RunId run, String task) {
@@ -56,16 +56,14 @@ final class FlowRules {
   private final Map<Ref, AnswerApproval> answers = new HashMap<>();
   private final List<AnswerApproval> acknowledged = new ArrayList<>();
 
-  /** The runs that no client has submitted, until a task reports that it started them. */
+  /** Runs that no client submitted, and that no task has yet reported as started by it. */
   private final Set<String> unclaimed = new TreeSet<>();
 
   FlowRules(Function<RunId, Run> runs) {
     this.runs = runs;
   }
 
-  /**
-   * The cases that have occurred, so that tests can tell that the checks had something to check.
-   */
+  /** The situations that have occurred, so that tests can verify coverage. */
   Set<String> cases() {
     return cases;
   }
@@ -231,7 +229,7 @@ final class FlowRules {
         .sum();
   }
 
-  /** A necessary condition only: a skipped task may or may not count as failed. */
+  /** Whether the rule could let the task start. Lenient: a skipped task may count as failed. */
   private boolean allows(TriggerRule rule, Ref ref) {
     List<Ref> needs = needs(ref).flatMap(this::items).toList();
     List<Ref> done = needs.stream().filter(ended::containsKey).toList();
@@ -257,8 +255,8 @@ final class FlowRules {
   }
 
   /**
-   * The approvals that must succeed before the task runs. Those upstream of a manually marked task
-   * were checked when it was marked.
+   * The approvals that must succeed before the task runs. The search stops at tasks whose result a
+   * user has set, because their approvals were checked then.
    */
   private Stream<Ref> guards(Ref ref) {
     return spec(ref).when().rule() != TriggerRule.ALL_SUCCEEDED || marked.contains(ref)
@@ -361,7 +359,7 @@ final class FlowRules {
     return spec(ref).needs().stream().map(ref::to);
   }
 
-  /** The items of a loop, or any other task itself. */
+  /** Returns a loop task's per-item tasks, or the task itself if it is not a loop. */
   private Stream<Ref> items(Ref ref) {
     return spec(ref).fanOut().standsForOthers(ref.task()) ? needs(ref) : Stream.of(ref);
   }

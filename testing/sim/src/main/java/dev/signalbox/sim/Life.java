@@ -4,7 +4,7 @@ import dev.signalbox.server.raft.replica.Timers;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A simulated process from start to death. Its scheduled work is deferred while it is paused. */
+/** A simulated process from start to death. Its callbacks are deferred while it is paused. */
 final class Life implements Timers {
   private final World world;
   private final List<Runnable> due = new ArrayList<>();

@@ -90,7 +90,7 @@ final class MemberLog implements Log, Group {
     apply(group.committed());
   }
 
-  /** Applies what is committed, up to this entry. */
+  /** Applies the committed entries up to {@code index}. */
   void apply(long index) {
     while (applied < index) {
       applied++;

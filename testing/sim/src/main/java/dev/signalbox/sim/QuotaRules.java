@@ -21,7 +21,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 
-/** Checks every start against the policies, with usage that is counted from the runs (I8). */
+/** Checks each start against namespace policies and quotas, recounting usage from the runs. */
 final class QuotaRules {
   private final Function<RunId, Run> truth;
   private final Map<String, Long> stored = new TreeMap<>();

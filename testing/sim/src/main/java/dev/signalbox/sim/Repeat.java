@@ -7,7 +7,7 @@ import java.util.Locale;
 final class Repeat {
   private Repeat() {}
 
-  /** As in {@code SEED=7 COMMIT=abc ./dev sim --seed 7}. */
+  /** Returns a command such as {@code SEED=7 COMMIT=abc ./dev sim --seed 7}. */
   static String line(Settings settings, String commit) {
     String steps = settings.steps() == Settings.STEPS_DEFAULT ? "" : " --steps " + settings.steps();
     String bug = settings.bug() == Bug.NONE ? "" : " --bug " + settings.bug().word();

@@ -165,7 +165,7 @@ final class RunInvariants {
     }
   }
 
-  /** Whether the task stands for the tasks of another job, which are in the run. */
+  /** Whether the task is a nested job whose tasks have been added to the run. */
   static boolean runsJob(Run run, int task) {
     return run.taskSpec(task).action() instanceof Action.NestedJob job && job.begun();
   }

@@ -15,7 +15,7 @@ interface Served {
   /** Whether the server accepts requests. */
   boolean ready();
 
-  /** Runs a client's read as the dispatcher would, unless its response would be stale. */
+  /** Runs a read once this server has applied all acknowledged writes, or drops it on a timeout. */
   default void read(Runnable read) {
     var _ =
         node()

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /** What survives a crash: the log's entries, its snapshots, and the directories of real stores. */
 final class SimDisk {
-  /** A snapshot that was written to its end. */
+  /** A completely written snapshot. */
   record Snapshot(long index, Path dir) {}
 
   /** Log entries by index. The log's internal entries are empty arrays. */
@@ -44,7 +44,7 @@ final class SimDisk {
         : Files.createTempDirectory("signalbox-sim-");
   }
 
-  /** A directory of its own for one of several disks. */
+  /** Creates a subdirectory of {@code root}. */
   static Path below(Path root, String name) {
     try {
       return Files.createDirectory(root.resolve(name));

@@ -257,7 +257,6 @@ final class SimGroup {
     return awake(number) && world.nanos() - heardNs[number] >= ELECTION_NS;
   }
 
-  /** The group's fixed membership. */
   static Group.Members all() {
     List<Group.Member> voters = new ArrayList<>();
     for (int number = 0; number < SIZE; number++) {

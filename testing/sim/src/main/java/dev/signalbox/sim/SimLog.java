@@ -302,8 +302,7 @@ final class SimLog implements Log {
     later(
         world.below(200),
         () -> {
-          // The log was reopened from an older snapshot, so it still needs the entries that this
-          // one covers.
+          // Drop this snapshot if the log was reopened: replay needs the entries it would purge.
           if (openedThen != opened) {
             return;
           }
@@ -318,7 +317,7 @@ final class SimLog implements Log {
         });
   }
 
-  /** False if the disk was full. */
+  /** Writes a snapshot. Returns false if the simulated disk is full. */
   private boolean write(SnapshotWriter writer, Path dir) {
     try {
       writer.write(dir);

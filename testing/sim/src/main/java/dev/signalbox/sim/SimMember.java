@@ -133,7 +133,6 @@ final class SimMember implements Served {
     life.every(1_000 + shared.world().below(3_000), () -> log.takeSnapshot(machine.disk()));
   }
 
-  /** Simulates a process crash. */
   void crash() {
     shared.world().trace("member crashes", number());
     shared.group().look();

@@ -20,7 +20,7 @@ import java.util.TreeSet;
 final class SimOutputs {
   private static final int PAGE_BYTES = 1 << 20;
 
-  /** The end offset of each frame, by file. */
+  /** For each output file, the end offsets of the records written to it. */
   private final Map<Path, TreeSet<Long>> written = new HashMap<>();
 
   long append(Path output, Frame frame) {

@@ -40,7 +40,7 @@ final class SimProcesses {
   private final Map<AttemptKey, Outcome> outcomes = new HashMap<>();
   private final Map<AttemptKey, Map<String, String>> values = new HashMap<>();
 
-  /** Attempts that arrived after the lease expired. Repeated orders are rejected too. */
+  /** Attempts that arrived after the lease expired. Later requests to start them fail too. */
   private final Set<AttemptKey> rejected = new HashSet<>();
 
   private final Set<AttemptKey> started = new HashSet<>();
@@ -91,7 +91,6 @@ final class SimProcesses {
     return succeeded.contains(key);
   }
 
-  /** Returns the running attempts. */
   List<AttemptKey> living() {
     maybeLiving.removeIf(key -> !processes.lives(key));
     return List.copyOf(maybeLiving);

@@ -7,7 +7,7 @@ import dev.signalbox.worker.engine.Engine;
 import dev.signalbox.worker.engine.Engine.StopReason;
 import java.util.Set;
 
-/** The engine of delays and approvals. Like the real one, it forgets them in a restart. */
+/** A fake engine for delay and approval tasks. Like the real one, it persists nothing. */
 record SimWaits(World world, Life life, AttemptListener listener) implements Engine {
   @Override
   public void start(AttemptOrder order) {

@@ -27,9 +27,9 @@ final class Simulation implements SimulatedSystem {
   private boolean down;
 
   /**
-   * Whether clock faults are days instead of hours. They are never mixed: a clock that is off by
-   * days has an hour to be corrected before data is deleted, and a smaller step would fake that
-   * hour.
+   * Whether the clock jumps by days instead of hours. The two are never mixed: after a jump of
+   * days, retention waits an hour before it deletes data, and a jump of hours would cut that wait
+   * short.
    */
   private final boolean clockOfDays;
 

@@ -14,8 +14,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The invariants of scheduled jobs: each time of a schedule or backfill starts at most one run, and
- * a completed backfill has run all its times.
+ * Checks that each scheduled time of a schedule or backfill starts at most one run, and that a
+ * completed backfill has run all its scheduled times.
  */
 final class TickRules {
   private final TreeMap<String, Schedule> schedules = new TreeMap<>();

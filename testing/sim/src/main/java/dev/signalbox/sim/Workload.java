@@ -8,8 +8,8 @@ enum Workload {
   DATASETS;
 
   /**
-   * The shortest quiet phase. An update or a schedule that is still in flight can start a chain of
-   * runs.
+   * The minimum length of the final fault-free phase, because a dataset update or schedule in
+   * flight can still start a chain of runs.
    */
   long drainMs() {
     return (this == DATASETS || this == QUOTAS) ? 10_000 : 0;

@@ -21,7 +21,7 @@ class FlowSimulationTest {
     Quiet.logs();
   }
 
-  /** Every fourth seed has a cluster. */
+  /** Every fourth seed simulates a cluster instead of one server. */
   private static Simulation.Result run(long seed) throws IOException {
     var settings =
         new Simulation.Settings(

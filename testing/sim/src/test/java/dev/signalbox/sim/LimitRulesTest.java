@@ -13,7 +13,6 @@ import dev.signalbox.core.run.Submission;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Checks that {@link LimitRules} detects violations. */
 class LimitRulesTest {
   private final LimitRules rules = new LimitRules();
 

@@ -16,7 +16,7 @@ final class PlainJob {
   /** The job settings that affect scheduling. */
   record Kind(String name, CatchUp catchUp, Overlap overlap, long lasts, List<PlainJob> after) {}
 
-  /** A time of the schedule, and when its run began. */
+  /** A scheduled time, and when its run started. */
   record Began(long due, long at) {}
 
   private final Kind kind;
@@ -66,7 +66,7 @@ final class PlainJob {
       if (ends.containsKey(due)) {
         next++;
       } else if (kind.overlap() == Overlap.QUEUE && goesOn && !(begins && missed)) {
-        // Times that are already missed when a run starts are dropped at once; the others wait.
+        // Wait for the live run. Only scheduled times already missed at its start are dropped.
         return;
       } else if (missed || (kind.overlap() == Overlap.SKIP && goesOn)) {
         waits = false;

@@ -22,7 +22,6 @@ record PlainRule(
     List<Integer> months,
     List<Integer> weekdays) {
 
-  /** Returns the cron expression. */
   String text() {
     return String.join(" ", text(minutes), text(hours), text(days), text(months), text(weekdays));
   }

@@ -19,7 +19,7 @@ class QuotaSimulationTest {
     Quiet.logs();
   }
 
-  /** Every fourth seed has a cluster. */
+  /** Every fourth seed simulates a cluster instead of one server. */
   private static Set<String> run(long first, int seeds) throws IOException {
     Set<String> cases = new TreeSet<>();
     for (long seed = first; seed < first + seeds; seed++) {

@@ -49,10 +49,7 @@ class ReadinessSimulationTest {
             "behind a failure");
   }
 
-  /**
-   * These seeds cover distant time zones, windows that span a holiday, and a retry during a
-   * correction.
-   */
+  /** These seeds cover distant time zones, windows over a holiday, and retries during rewrites. */
   @ParameterizedTest
   @ValueSource(longs = {1_005, 1_030, 1_318, 1_708, 2_195, 3_300, 3_430, 3_688})
   @Tag("slow")
@@ -60,7 +57,7 @@ class ReadinessSimulationTest {
     assertThat(run(seed, seed + 1)).contains("TRIGGERED by DATASET");
   }
 
-  /** A seed takes about a second, so all of them together would come close to the timeout. */
+  /** Split into ranges to stay well below the timeout, because a seed takes about a second. */
   @ParameterizedTest
   @CsvSource({"60, 200", "200, 400", "400, 600", "600, 800", "800, 1000"})
   @Tag("long")

@@ -105,7 +105,6 @@ class ScheduleReferenceTest {
     return Instant.ofEpochSecond(minute * 60);
   }
 
-  /** Proves that the comparison can fail. */
   @Test
   void comparisonDetectsViolatedRule() throws IOException {
     Given daily = new Given("job-0", rule(0, 3), "Europe/Berlin", CatchUp.LATEST, Overlap.QUEUE, 1);

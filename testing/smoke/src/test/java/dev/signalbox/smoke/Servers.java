@@ -101,7 +101,7 @@ final class Servers {
     }
   }
 
-  /** The test runner ends their task supervisors, and deletes the directory. */
+  /** Kills the servers. The test runner ends their helper processes and deletes the directory. */
   void killAll() throws InterruptedException {
     for (String name : names()) {
       kill(name);

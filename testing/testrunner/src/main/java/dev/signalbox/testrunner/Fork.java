@@ -17,7 +17,7 @@ record Fork(TestModule module, BatchQueue queue, Options options, boolean strict
   static final int SHUTDOWN_SECONDS = 60;
   static final String SEED_VARIABLE = "SIGNALBOX_TEST_SEED";
 
-  /** These would point a test's programs at the developer's own servers, daemons or accounts. */
+  /** Environment variables that would point tests at the developer's servers or accounts. */
   private static final Pattern FOREIGN_VARIABLES =
       Pattern.compile(
           "SIGNALBOX_(?!TEST_|JAVA_HOME|JDK_|REBUILD).*|(DOCKER|AWS|GIT|KUBERNETES)_.*|KUBECONFIG|PG[A-Z]+"
@@ -28,7 +28,7 @@ record Fork(TestModule module, BatchQueue queue, Options options, boolean strict
     return Optional.ofNullable(System.getenv(SEED_VARIABLE)).filter(seed -> !seed.isEmpty());
   }
 
-  /** JUnit's timeout cannot end a test that ignores interrupts. */
+  /** How long a JVM may stall until it is killed. JUnit cannot end tests that ignore interrupts. */
   private int stallMinutes() {
     return options.suites().stream().anyMatch(Suite::hasLongTimeouts) ? 65 : 15;
   }
@@ -93,8 +93,8 @@ record Fork(TestModule module, BatchQueue queue, Options options, boolean strict
   }
 
   /**
-   * The embedded databases unpack themselves under fixed names, so each JVM needs its own. The name
-   * is short because the path of a Unix socket is limited to 107 bytes.
+   * Creates a directory for one JVM, because embedded databases unpack under fixed names. Its name
+   * is short because a Unix socket's path is limited to 107 bytes.
    */
   private static Path temporaryDirectory() throws IOException {
     Path parent = Path.of(System.getProperty("java.io.tmpdir"));
@@ -123,7 +123,7 @@ record Fork(TestModule module, BatchQueue queue, Options options, boolean strict
                 Subreaper.class.getName(),
                 java,
                 "-ea",
-                // A full collection pauses embedded servers for longer than their election timeout.
+                // A large heap avoids full GCs, which outlast embedded servers' election timeout.
                 "-Xms1g",
                 "-Xmx2g",
                 "-XX:MetaspaceSize=512m",

@@ -47,7 +47,7 @@ public final class Main {
       reports = reports.resolve(options.reportName());
       delete(reports);
       Files.createDirectories(reports);
-      // Measured twice, because a build keeps creating start-up caches in the background.
+      // Measure CPU speed before and after, because the build may still load the machine at first.
       measureReference(options, reports);
       new Scheduler(reports, options, strict, out).run(selected);
       measureReference(options, reports);

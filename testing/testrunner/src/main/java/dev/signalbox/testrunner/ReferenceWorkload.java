@@ -4,7 +4,7 @@ import java.lang.management.ManagementFactory;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
 
-/** The unit of the suites' time budgets. Changing it changes what every budget means. */
+/** A fixed computation whose CPU time is the unit of test budgets. A change rescales them all. */
 final class ReferenceWorkload {
   private static final int ROUNDS = 5;
   private static final int KEYS = 200_000;

@@ -90,8 +90,8 @@ final class Scheduler {
   }
 
   /**
-   * End-to-end tests get all slots but one, which works through the other modules. A slot that
-   * becomes free at the end joins a module that has classes left.
+   * Orders the JVM starts. End-to-end tests get all parallel slots but one, which runs the other
+   * modules. Slots that become free at the end help modules that have classes left.
    */
   private static List<Fork> startOrder(List<Fork> forks, int slots) throws IOException {
     List<Fork> order = new ArrayList<>();
@@ -104,7 +104,7 @@ final class Scheduler {
       if (fork.module().name().equals(TestModule.END_TO_END)) {
         order.addAll(0, Collections.nCopies(Math.clamp(slots - 1L, 1, classes), fork));
       } else {
-        // The smoke tests are the longest class of their suite.
+        // The smoke tests start first, because they are the slowest class of their suite.
         order.add(fork.module().name().equals(TestModule.SMOKE) ? 0 : order.size(), fork);
       }
     }

@@ -9,7 +9,7 @@ enum Stage {
   CONTAINERS,
   /** Runs one JVM at a time, because each class needs all the CPU. */
   ALONE,
-  /** Chromium aborts its requests when another test adds or removes a network interface. */
+  /** Separate, because Chromium aborts requests when a test changes network interfaces. */
   BROWSERS;
 
   boolean isSerial() {

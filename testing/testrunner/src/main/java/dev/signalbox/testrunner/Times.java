@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 
-/** The time of each class, and of each suite beside its budget. */
+/** Reports the time of each test class, and compares each suite's time with its budget. */
 record Times(List<Result> results) {
   /** Returns a line for each class, by descending CPU time. */
   Stream<String> classes() {
@@ -21,9 +21,9 @@ record Times(List<Result> results) {
                         time.suite().tag()));
   }
 
-  /** Empty unless whole suites ran, because only then is the reference workload measured. */
+  /** Returns a budget line per suite. Empty for partial runs, which measure no reference time. */
   Stream<String> suites() {
-    // Load on the machine slows the workload, which would hide an overrun.
+    // Use the fastest reference time, because one inflated by load would hide an overrun.
     OptionalLong unitMs = of(Result.Kind.REFERENCE_TIME).mapToLong(Result::cpuMs).min();
     return unitMs.isEmpty()
         ? Stream.empty()

@@ -3,7 +3,7 @@ package dev.signalbox.worker.background;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** Failures that no caller will see. */
+/** Reports failures of background work to the thread's uncaught-exception handler. */
 public final class Uncaught {
   /** Ends the search in a chain of causes that has a cycle. */
   private static final int DEPTH_MAX = 8;
@@ -33,7 +33,7 @@ public final class Uncaught {
       report(failure);
     } else if (failure != null && depth < DEPTH_MAX) {
       reportErrorIn(failure.getCause(), depth + 1);
-      // What a callback throws is suppressed if its stage had already failed.
+      // If the stage had already failed, a callback's exception is among the suppressed ones.
       for (Throwable suppressed : failure.getSuppressed()) {
         reportErrorIn(suppressed, depth + 1);
       }

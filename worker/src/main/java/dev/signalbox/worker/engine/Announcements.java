@@ -18,10 +18,7 @@ import java.util.stream.Stream;
 
 /** Reads the dataset updates and the events that a task announces in its outputs. */
 public final class Announcements {
-  /**
-   * The output's name. A task may write it many times, so each value is kept under this name with a
-   * suffix.
-   */
+  /** The task output for dataset updates. Repeated writes are stored with a suffix on this name. */
   public static final String OUTPUT = "signalbox_update";
 
   private static final List<String> KEYS =
@@ -47,9 +44,8 @@ public final class Announcements {
   }
 
   /**
-   * Checks an announcement, and adds it to the outputs. Events are checked when the end is
-   * reported.
-   *
+   * Validates a dataset update or event, and adds it to the outputs. An event's format is checked
+   * only when the attempt ends.
    * @throws IllegalArgumentException with a message for users
    */
   public static void put(
@@ -87,7 +83,7 @@ public final class Announcements {
   }
 
   /**
-   * Parses the announcements in task outputs, ignoring duplicates.
+   * Parses the dataset updates in task outputs, ignoring duplicates.
    * @throws IllegalArgumentException with a message for users
    */
   public static DatasetReport in(Map<String, String> values) {
@@ -105,7 +101,7 @@ public final class Announcements {
                 .toList());
   }
 
-  /** Returns the outputs that are not announcements. */
+  /** Returns the task outputs other than dataset updates and events. */
   public static Values without(Values values) {
     return values.filter(name -> !isOutput(name));
   }

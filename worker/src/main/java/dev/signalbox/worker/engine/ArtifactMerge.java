@@ -32,12 +32,12 @@ import java.util.stream.Stream;
  * are not read at all.
  */
 final class ArtifactMerge {
-  /** More than the resolution of any file system's clock, so that an edit changes the time. */
+  /** Unpacked files are backdated by this, so that an edit changes even a coarse mtime. */
   private static final long AGE_MS = 2_000;
 
   /**
-   * The winning version of a file.
-   * @param changes the changes of its task, and of parallel tasks with the same version
+   * The newest version of a file, and the task that wrote or deleted it.
+   * @param changes the change lists of that task, and of parallel tasks with the same version
    */
   private record Claim(String task, boolean deleted, List<Changes> changes) {
     boolean supersedes(String other) {
@@ -54,10 +54,10 @@ final class ArtifactMerge {
   /** For each archive entry that is not known to be a file, the newest task that has it. */
   private final Map<String, String> directories = new TreeMap<>();
 
-  /** Tasks whose archives are needed downstream, whatever this task does with their files. */
+  /** Upstream tasks whose archives later tasks need, even if this task overwrites their files. */
   private final Set<String> needed = new TreeSet<>();
 
-  /** Files that are used in place but match no upstream task's version. */
+  /** Files in a shared working directory that differ from what upstream tasks archived. */
   private final NavigableSet<String> altered = new TreeSet<>();
 
   ArtifactMerge(Path directory, FilePlan plan, BlobPort blobs) {
@@ -90,7 +90,7 @@ final class ArtifactMerge {
     return plan.inputs().size() == plan.upstream().size();
   }
 
-  /** By path, the task whose version of the file is in the directory. */
+  /** Maps each file's path to the upstream task that wrote its current version. */
   Map<String, String> writers() {
     Map<String, String> writers = new TreeMap<>();
     claims.forEach(
@@ -102,7 +102,7 @@ final class ArtifactMerge {
     return writers;
   }
 
-  /** The tasks that contribute something else than a file, such as a deletion. */
+  /** The upstream tasks that contribute more than files, such as deletions or empty directories. */
   Set<String> needed() {
     NavigableSet<String> files = new TreeSet<>(writers().keySet());
     Set<String> all = new TreeSet<>(needed);
@@ -142,7 +142,7 @@ final class ArtifactMerge {
     return parents(name).anyMatch(this::isFile);
   }
 
-  /** The directories that a path leads through. */
+  /** Returns the ancestor directories of a relative path. */
   static Stream<String> parents(String name) {
     return IntStream.iterate(
             name.indexOf('/'), slash -> slash > 0, slash -> name.indexOf('/', slash + 1))

@@ -19,7 +19,7 @@ public interface AttemptListener {
    */
   void started(AttemptKey key, long startedMs);
 
-  /** Reports that the attempt's output file has at least this many bytes of complete frames. */
+  /** Reports that the attempt's output file has at least this many bytes of complete records. */
   void output(AttemptKey key, long bytes);
 
   /**

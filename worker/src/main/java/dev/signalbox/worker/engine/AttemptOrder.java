@@ -18,19 +18,19 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The input that an engine needs to start an attempt.
- * @param key identifies the attempt; a second order with the same key is ignored
+ * A request for an engine to start an attempt.
+ * @param key identifies the attempt; a second request with the same key is ignored
  * @param job the job's name, for display
  * @param task the task, with parameters already substituted
  * @param params the values that the task reads, in the form of {@link Values#encoded}
- * @param output the output file, created with the first frame. Its directory exists.
+ * @param output the output file, created on the first write. Its directory exists.
  * @param files the contents of the attempt's files, by relative path
  * @param secretFiles the environment variables that point to secret files
  * @param policy the policy of the task's namespace
- * @param lease the lease at the time of the order. After it expires the attempt must not start,
- * even under a new lease.
+ * @param lease the worker's lease at the time of the request. After it expires the attempt must not
+ * start, even under a new lease.
  * @param source a SQL task's data source; must never be written to disk or a command line
- * @param logTimes whether log frames get timestamps, which earlier releases cannot read
+ * @param logTimes whether log records get timestamps, which earlier releases cannot read
  */
 public record AttemptOrder(
     AttemptKey key,
@@ -44,7 +44,7 @@ public record AttemptOrder(
     LeasePeriod lease,
     SourceLogin source,
     boolean logTimes) {
-  /** The variable that holds the assets directory. SQL programs get it too. */
+  /** The variable that names the directory of the job's bundled files. SQL programs get it too. */
   public static final String ASSETS = "SIGNALBOX_ASSETS";
 
   // If there are secrets, assets get a separate subdirectory, so that copying them copies no
@@ -58,7 +58,6 @@ public record AttemptOrder(
     secretFiles = Set.copyOf(secretFiles);
   }
 
-  /** Creates an order without files. */
   public AttemptOrder(
       AttemptKey key, String job, TaskSpec task, Map<String, String> params, Path output) {
     this(
@@ -123,7 +122,6 @@ public record AttemptOrder(
         key, job, other, params, output, files, secretFiles, policy, lease, source, logTimes);
   }
 
-  /** Returns a copy with an additional environment variable. */
   public AttemptOrder withVariable(String name, String value) {
     Map<String, String> env = new TreeMap<>(task.env());
     env.put(name, value);
@@ -142,7 +140,7 @@ public record AttemptOrder(
         key, job, task, params, output, all, variables, policy, lease, source, logTimes);
   }
 
-  /** Where a secret's file is among the attempt's files. */
+  /** Returns a secret file's path, relative to the attempt's file directory. */
   public static String secretPath(String variable) {
     return SECRETS_PART + "/" + variable;
   }
@@ -175,8 +173,8 @@ public record AttemptOrder(
   }
 
   /**
-   * Returns a copy that expects its files in this directory. Write them afterwards, because this
-   * may add one.
+   * Returns a copy that expects its files in this directory. Call it before writing the files,
+   * because it may add a Google credentials file.
    */
   public AttemptOrder withFilesIn(String directory) {
     if (secretFiles.contains(Identity.GOOGLE_TOKEN_VARIABLE)
@@ -218,8 +216,7 @@ public record AttemptOrder(
         .texts()
         .forEach(
             (name, value) -> {
-              // Outputs of other tasks have qualified names, and are passed only through the task's
-              // env.
+              // Skip names with a dot: other tasks' outputs are passed only through task.env().
               if (name.equals(ASSETS)) {
                 env.put(name, value);
               } else if (ValueNames.isVariable(name)) {

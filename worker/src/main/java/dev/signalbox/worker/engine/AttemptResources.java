@@ -27,7 +27,7 @@ public final class AttemptResources {
 
   private AttemptResources() {}
 
-  /** The resolved task with the resources of its live attempt, and variables that state them. */
+  /** Adds the current attempt's resources to the task, also as environment variables. */
   public static TaskSpec applyTo(TaskSpec task, Run run, int index) {
     Resources asked = TaskResources.of(run, index);
     if (asked.isEmpty()) {
@@ -67,7 +67,7 @@ public final class AttemptResources {
     return IntStream.range(0, count).mapToObj(Integer::toString).toList();
   }
 
-  /** The GPUs that the attempt holds. A task that has not requested any cannot name them itself. */
+  /** The ids of the attempt's GPUs. Ignores SIGNALBOX_GPUS unless the task has requested GPUs. */
   public static List<String> gpus(TaskSpec task) {
     String ids = task.env().get(GPUS);
     return ids == null || task.get(TaskOption.RESOURCES).get(Resources.GPU) == 0
@@ -75,7 +75,7 @@ public final class AttemptResources {
         : List.of(ids.split(",", -1));
   }
 
-  /** Shows a process only its own GPUs. Without resources it sees all, as in earlier releases. */
+  /** Limits CUDA to the attempt's GPUs. For compatibility, a task without resources sees all. */
   public static Map<String, String> processVariables(TaskSpec task) {
     return task.get(TaskOption.RESOURCES).isEmpty()
         ? Map.of()
@@ -90,7 +90,7 @@ public final class AttemptResources {
         : asked.or(Resources.NONE.with(Resources.PROCESSES, PROCESSES_DEFAULT));
   }
 
-  /** A container's memory limit: the lowest that its keys set, or 0. */
+  /** A container's memory limit: the lowest that the task configures, or 0 for none. */
   public static long containerBytes(TaskSpec task) {
     long own = task.container().memoryBytes();
     return lowest(

@@ -7,9 +7,8 @@ import java.util.Optional;
 
 /**
  * The result of storing an attempt's artifacts.
- *
- * @param archive empty if there are none
- * @param problem for users; empty if there was none
+ * @param archive empty if there are no artifacts
+ * @param problem an error message for users; empty on success
  */
 public record Collected(Optional<Blob> archive, String problem) {
 
@@ -23,7 +22,7 @@ public record Collected(Optional<Blob> archive, String problem) {
         || (outcome.state() == AttemptState.FAILED && outcome.exitCode() > 0);
   }
 
-  /** A problem fails the attempt, unless it has failed by itself. */
+  /** Adds the artifacts to the outcome. An error in storing them turns a success into a failure. */
   public Outcome addTo(Outcome outcome) {
     boolean fails = !problem.isEmpty() && outcome.state() == AttemptState.SUCCEEDED;
     Outcome result = fails ? Outcome.failed(problem) : outcome;

@@ -30,22 +30,21 @@ public interface Engine extends AutoCloseable {
    */
   default void hide(AttemptKey key, Collection<String> secrets) {}
 
-  /** Lets the attempt take over an earlier attempt's workload. Called along with {@link #hide}. */
+  /** Lets the attempt take over an earlier attempt's pod. Called before it starts or recovers. */
   default void adopt(AttemptKey key, Adoption adoption) {}
 
-  /** Sets the files that the attempt receives and produces. Called along with {@link #hide}. */
+  /** Sets the files that the attempt receives and produces. Called before it starts or recovers. */
   default void expect(AttemptKey key, Transfer transfer) {}
 
   /** Provides the attempt's local files, for an engine that must copy them. */
   default void attach(AttemptKey key, Workspace workspace) {}
 
-  /** Slow work before an attempt of another OS user starts. A stop interrupts it. */
+  /** Does slow set-up for an attempt that runs as another OS user. A stop interrupts this call. */
   default void prepareAsUser(AttemptOrder order) throws IOException {}
 
   /**
-   * Gives a secret file of a live attempt new content. Unlike the other calls, this blocks.
-   *
-   * @param variable the one that names the file
+   * Replaces the content of a live attempt's secret file. Unlike the other calls, this blocks.
+   * @param variable the environment variable with the file's path
    * @throws IOException also if the file does not exist yet; the message is for users
    */
   default void replaceSecretFile(AttemptKey key, String variable, byte[] content)
@@ -53,7 +52,7 @@ public interface Engine extends AutoCloseable {
     throw new IOException("this kind of task has no files");
   }
 
-  /** Whether another worker may have adopted an attempt that the state no longer has here. */
+  /** Whether other workers can take over this engine's running attempts, as with pods. */
   default boolean isShared() {
     return false;
   }
@@ -104,7 +103,7 @@ public interface Engine extends AutoCloseable {
   void forget(AttemptKey key);
 
   /**
-   * Like {@link #forget}, for a rejected end report: keeps what another worker may need to adopt.
+   * Like {@link #forget}, for a rejected end report. Another worker can still take over the pod.
    */
   default void release(AttemptKey key) {
     forget(key);
@@ -114,7 +113,6 @@ public interface Engine extends AutoCloseable {
   @Override
   void close();
 
-  /** Why an attempt is stopped. */
   enum StopReason {
     CANCEL,
     TIMEOUT;

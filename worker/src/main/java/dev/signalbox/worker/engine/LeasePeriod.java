@@ -3,11 +3,11 @@ package dev.signalbox.worker.engine;
 import java.util.function.LongSupplier;
 
 /**
- * A lease with the renewals that arrived in time. Once it is over it stays over, because the leader
- * may have given its tasks to another worker. Thread-safe.
+ * One uninterrupted period of a worker's lease. Once expired it cannot be renewed, because the
+ * leader may have given its tasks to another worker. Thread-safe.
  */
 public final class LeasePeriod {
-  /** For an order that no lease limits. */
+  /** A lease that never expires. */
   static final LeasePeriod ENDLESS = new LeasePeriod(() -> 0, Long.MAX_VALUE);
 
   private final LongSupplier clock;

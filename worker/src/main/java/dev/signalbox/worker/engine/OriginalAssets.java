@@ -13,9 +13,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares the assets of a job version with the files that they were read from.
- *
- * @param listed false if the job file has their content, so that the directory need not have any
+ * Compares the files stored with a job version (its assets) with their originals on disk.
+ * @param listed false if their content is inline in the job file, so originals need not exist
  */
 record OriginalAssets(Path directory, boolean listed) {
   /**
@@ -32,7 +31,7 @@ record OriginalAssets(Path directory, boolean listed) {
             .forEach(file -> names.add(large.relativize(file).toString()));
       }
     }
-    // A rendered template exists only among the assets.
+    // Skip rendered templates, which have no original on disk.
     names.removeIf(name -> Files.exists(directory.resolve(name + Assets.TEMPLATE)));
     if (!listed && names.stream().noneMatch(name -> Files.exists(directory.resolve(name)))) {
       return Optional.empty();

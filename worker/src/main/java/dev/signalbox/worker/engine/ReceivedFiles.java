@@ -32,7 +32,7 @@ record ReceivedFiles(Path directory, Path record, FilePlan plan, BlobPort blobs)
     DELETED
   }
 
-  /** With {@code inPlace}, the upstream tasks have written the files in this very directory. */
+  /** Unpacks upstream artifacts. With {@code inPlace} they are already here, and only verified. */
   void unpack(boolean inPlace) throws IOException {
     ArtifactMerge merge = new ArtifactMerge(directory, plan, blobs);
     merge.run(inPlace);
@@ -49,7 +49,7 @@ record ReceivedFiles(Path directory, Path record, FilePlan plan, BlobPort blobs)
     Files.write(sources(), sources);
   }
 
-  /** Fails if the directory has newer files where a retry expects those of a reused task. */
+  /** Fails if a retry reuses a task's result, but that task's files were overwritten since. */
   void checkReused() throws IOException {
     Set<String> restored = plan.shared().reused().isEmpty() ? Set.of() : fates().keySet();
     for (ReusedFiles reused : plan.shared().reused()) {
@@ -79,14 +79,14 @@ record ReceivedFiles(Path directory, Path record, FilePlan plan, BlobPort blobs)
   }
 
   /**
-   * The file that records origins. Each line has a task and one of its files, or only a task that
-   * is always needed.
+   * The file of "TASK PATH" lines that say which upstream task wrote each received file. A line
+   * without a path names a task whose archive is always needed.
    */
   private Path sources() {
     return record.resolveSibling(record.getFileName() + "-from");
   }
 
-  /** The upstream tasks that contribute nothing any more, once these files are replaced. */
+  /** The upstream tasks whose archives become obsolete when these files are replaced. */
   Set<String> replacedWith(Set<String> files) throws IOException {
     Set<String> replaced = new TreeSet<>();
     if (Files.exists(sources())) {

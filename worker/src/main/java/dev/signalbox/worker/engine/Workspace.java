@@ -49,20 +49,19 @@ public final class Workspace {
 
   private static final String ASSETS = "assets";
 
-  /** A marker file that names the changed asset, if the attempt cannot use the job's directory. */
+  /** A file that names an edited job file, which forced the attempt into a temporary directory. */
   private static final String CHANGED_ASSET = "changed-asset";
 
   /**
-   * The size limit for files named by task outputs, which may mention a huge file only for
-   * information.
+   * A file whose path is a task output is passed on only up to this size, because the output may be
+   * merely informational.
    */
   private static final long NAMED_FILE_BYTES_MAX = 100L << 20;
 
   /**
    * A directory to copy into a container.
-   *
-   * @param target absolute, in the container
-   * @param own whether the target is ours, rather than the image's or a mount
+   * @param target an absolute path in the container
+   * @param own whether Signalbox creates the target, rather than the image or a mount
    */
   public record Upload(Path source, String target, boolean own) {}
 
@@ -70,7 +69,7 @@ public final class Workspace {
   private final Transfer transfer;
   private final BlobPort blobs;
 
-  /** Replaced if the attempt must run outside the job's directory. */
+  /** The task. Its workdir changes if the attempt must run outside the job's directory. */
   private volatile TaskSpec task;
 
   /** The directory of a process that runs as another OS user; empty for all other attempts. */
@@ -159,7 +158,7 @@ public final class Workspace {
     return home.toFile().getParentFile().getUsableSpace() == 0;
   }
 
-  /** Puts the files in place, and returns the order that uses them. */
+  /** Writes the attempt's input files, and returns the start request with their paths. */
   public AttemptOrder stage(AttemptOrder order) throws IOException {
     if (hasAssetsInWorkdir() && !PathPattern.isValid(task.files().workspace())) {
       throw new FileProblem(
@@ -174,7 +173,7 @@ public final class Workspace {
     if (workdir().startsWith(home)) {
       Files.createDirectories(workdir());
     }
-    // The engine reports a missing workdir.
+    // Skip unpacking if the workdir is missing; the engine reports that error.
     boolean inPlace = transfer.plan().inPlace() && !task.workdir().isEmpty();
     if (Files.isDirectory(workdir())
         && !transfer.plan().inputs().isEmpty()
@@ -191,7 +190,7 @@ public final class Workspace {
         : staged.withAssetsAlreadyIn(homeAsSeen() + "/" + assets);
   }
 
-  /** The job's directory may have the files of another version, or edits that were not applied. */
+  /** Switches to the job version's stored files if those in the job's directory differ. */
   private void useOwnAssetsIfChanged(AttemptOrder order) throws IOException {
     String directory = transfer.plan().shared().assetsIn();
     if (directory.isEmpty() || isCopied() || hasAssetsInWorkdir()) {
@@ -424,7 +423,9 @@ public final class Workspace {
         named);
   }
 
-  /** Only what the task declares comes out of a container. */
+  /**
+   * Compares the task's copy of a file with the original. Containers return only declared files.
+   */
   private Fate fateOfCopy(String name, Fate here) throws IOException {
     Path file = collectedFrom().resolve(name);
     if (isInContainer() && !isDeclared(name)) {
@@ -443,7 +444,7 @@ public final class Workspace {
   /** Stores the artifacts in the cluster. */
   public Collected collect(Map<String, String> outputs) throws InterruptedException {
     Collected all = collect(outputs, true);
-    // In a shared directory, a received file that is still changing is a parallel task's.
+    // In a shared directory a parallel task may be writing a received file, so retry without those.
     boolean shared = !workdir().startsWith(home);
     return shared && ErrorCode.FILE_CHANGED.isCodeOf(all.problem()) ? collect(outputs, false) : all;
   }

@@ -16,10 +16,10 @@ final class LastError {
   private static final int BYTES_MAX = 2_048;
   private static final int CHARS_MAX = 300;
 
-  /** Leaves room for the task's name in the run's message. */
+  /** The length limit of a line with an error code. Leaves room to prefix the task's name. */
   private static final int CODED_CHARS_MAX = 800;
 
-  /** The start of the line in which the tail begins. It may have the error's code. */
+  /** The start of the line that {@code tail} cuts off, which may have an error code. */
   private final byte[] head = new byte[BYTES_MAX];
 
   private int headSize;

@@ -10,7 +10,7 @@ public interface LogSink {
   /** Makes buffered bytes visible to readers. Called when no more data is expected soon. */
   void flush() throws InterruptedException;
 
-  /** Returns the total length of the complete frames. */
+  /** Returns the output file's length, excluding an incomplete last record. */
   long length();
 
   /** Whether the sink needs no more of the log. */

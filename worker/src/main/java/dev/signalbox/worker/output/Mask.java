@@ -172,7 +172,7 @@ public final class Mask {
     return seen.toByteArray();
   }
 
-  /** The length of the secret there; 0 if there is none, -1 if that depends on what comes next. */
+  /** The length of the secret at this offset; 0 for none, or -1 if more input is needed. */
   private int secretAt(byte[] bytes, int at, boolean last) {
     for (SecretEncoding secret : secrets) {
       int length = secret.lengthAt(bytes, at, last);

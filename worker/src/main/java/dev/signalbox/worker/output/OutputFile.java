@@ -17,9 +17,9 @@ import java.nio.ByteOrder;
 import java.util.function.LongSupplier;
 
 /**
- * An attempt's output file. It grows by whole frames, and exceeds its limit only by two truncation
- * notices. If the disk is full, data is buffered, {@link #blocked()} pauses the pipes, and {@link
- * #retry()} resumes writing.
+ * An attempt's output file, a sequence of length-prefixed records (frames). It exceeds its limit
+ * only by two truncation notices. If the disk is full, data is buffered, {@link #blocked()} pauses
+ * the pipes, and {@link #retry()} resumes writing.
  */
 public final class OutputFile {
   private static final ValueLayout.OfInt LENGTH =
@@ -29,8 +29,8 @@ public final class OutputFile {
       ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.BIG_ENDIAN);
 
   /**
-   * Timestamps added to a SQL process's frames use at most 1/256 of the output limit. The process
-   * counts its own frames against the limit, and leaves a reserve for them.
+   * Timestamps added to a SQL process's log use at most 1/256 of the output limit. That process
+   * tracks the limit itself, and leaves room for them.
    */
   private static final int PART_FOR_ADDED_TIMES = 256;
 
@@ -60,7 +60,7 @@ public final class OutputFile {
 
   /**
    * Continues an existing file. Must be called before any other method.
-   * @param length the end offset of its complete frames
+   * @param length the end offset of its last complete record
    * @param full whether it was truncated at its limit
    */
   void resume(long length, boolean full) {
@@ -71,7 +71,7 @@ public final class OutputFile {
     cut = full;
   }
 
-  /** Gives each later log frame a time, which counts toward the limit. */
+  /** Adds a timestamp to each later log record. Timestamps count toward the size limit. */
   public void recordTimes(LongSupplier wallClockMs) {
     clockMs = wallClockMs;
   }
@@ -81,7 +81,7 @@ public final class OutputFile {
     lastError.add(bytes, at, count);
   }
 
-  /** Returns the total length of the complete frames. */
+  /** Returns the file's length, excluding an incomplete last record. */
   public long length() {
     return whole;
   }
@@ -107,9 +107,8 @@ public final class OutputFile {
   }
 
   /**
-   * Appends a frame of log bytes.
-   *
-   * @param buffer has the bytes at {@code at}, and room for the frame's header before them
+   * Appends log bytes as one record.
+   * @param buffer has the bytes at {@code at}, and room for the record's header before them
    */
   void appendLog(int kind, MemorySegment buffer, long at, int count) {
     if (kind == FrameCodec.KIND_STDERR) {
@@ -187,7 +186,7 @@ public final class OutputFile {
     dropped += count;
   }
 
-  /** To be called once, after the last byte. */
+  /** Appends a notice of how many bytes were dropped, if any. Call it once, at the end. */
   public void finish() {
     if (dropped > 0) {
       appendNotice(
@@ -241,7 +240,7 @@ public final class OutputFile {
     waiting.raw(rest, 0, rest.length);
   }
 
-  /** Writes as much as the disk accepts. Readers ignore an incomplete frame. */
+  /** Writes as much as the disk accepts. Readers ignore an incomplete last record. */
   private long write(MemorySegment buffer, long from, long count) {
     if (fd < 0) {
       int flags = Libc.O_WRONLY | Libc.O_CREAT | Libc.O_TRUNC | Libc.O_CLOEXEC;
@@ -262,11 +261,7 @@ public final class OutputFile {
     return done;
   }
 
-  /**
-   * Cuts a half-written frame off the end of a file whose writer was killed.
-   *
-   * @return the length of the whole frames
-   */
+  /** Truncates a half-written last record, left by a killed writer. Returns the new length. */
   public static long repair(Libc libc, String path) {
     int fd = libc.open(path, Libc.O_RDWR | Libc.O_CLOEXEC, 0);
     if (fd < 0) {

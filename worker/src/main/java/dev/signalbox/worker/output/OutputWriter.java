@@ -37,10 +37,7 @@ public final class OutputWriter implements LogSink, AutoCloseable {
   private int batched;
   private boolean finished;
 
-  /**
-   * Stdout, stderr or the frames of results, and how many of its bytes an earlier writer has
-   * written.
-   */
+  /** Stdout, stderr or SQL results, with the number of bytes already in the file. */
   private static final class Stream {
     final Sink sink;
     final Mask mask;
@@ -108,7 +105,7 @@ public final class OutputWriter implements LogSink, AutoCloseable {
     file.resume(length, cut);
   }
 
-  /** If wanted, gives log frames the time at which they are written. */
+  /** Adds timestamps to the log, if {@code wanted}. */
   public OutputWriter withTimes(boolean wanted) {
     if (wanted) {
       file.recordTimes(System::currentTimeMillis);
@@ -116,7 +113,7 @@ public final class OutputWriter implements LogSink, AutoCloseable {
     return this;
   }
 
-  /** Adds bytes of the frames that a SQL program writes. */
+  /** Appends a SQL program's encoded results. */
   public void writeResults(byte[] bytes) throws InterruptedException {
     write(results, bytes);
   }

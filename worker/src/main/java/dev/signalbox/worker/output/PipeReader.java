@@ -21,7 +21,6 @@ public final class PipeReader {
   private static final int BURST_STEPS_MAX = 16;
   private static final int SET_PIPE_SIZE = 1031;
 
-  /** What all pipes share. */
   public record Shared(
       Libc libc, Poller poller, Timers timers, MemorySegment buffer, int devNull) {}
 
@@ -36,7 +35,9 @@ public final class PipeReader {
   private boolean widened;
   private boolean holding;
 
-  /** Whether a line has ended since the hold timer was set. The held bytes are then newer. */
+  /**
+   * Whether a line has ended since the flush timer was set, so the buffered line is a newer one.
+   */
   private boolean lineEnded;
 
   /** Starts reading. {@code changed} is called after data is read or the stream ends. */
@@ -105,7 +106,7 @@ public final class PipeReader {
     return fd;
   }
 
-  /** Whether results from this pipe are missing from the file. */
+  /** Whether SQL results from this pipe are missing from the output file. */
   public boolean lost() {
     return sink.lost();
   }
@@ -122,7 +123,7 @@ public final class PipeReader {
     }
   }
 
-  /** A burst of results is announced once, so that readers get it as one page. */
+  /** Reads a burst of SQL results before notifying, so that clients get it in one response. */
   private void ready() {
     int steps = 1;
     while (step() && widened && !file.cut() && !file.blocked() && steps < BURST_STEPS_MAX) {

@@ -58,7 +58,7 @@ sealed interface SecretEncoding {
           Arrays.mismatch(
               text, at, Math.min(text.length, at + bytes.length), bytes, 0, bytes.length);
       if (same < 0) {
-        // The other forms cover the whole secret.
+        // The whole secret matches, which the other encodings handle.
         return 0;
       }
       if (same < Mask.BYTES_MIN) {

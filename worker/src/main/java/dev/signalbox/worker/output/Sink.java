@@ -10,23 +10,19 @@ import dev.signalbox.rows.output.FrameCodec;
 import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
 
-/** Converts the bytes from a pipe into output frames. */
+/** Converts the bytes from a pipe into frames, the length-prefixed records of an output file. */
 public sealed interface Sink permits Sink.Lines, Sink.Frames, MaskedSink {
   /**
    * The offset of new data in the shared buffer, which leaves room for a frame header before it.
    */
   int DATA_AT = FrameCodec.HEADER_BYTES + FrameCodec.LOG_BYTES_MAX;
 
-  /** The size of the shared buffer. */
   int BUFFER_BYTES = DATA_AT + FrameCodec.LOG_BYTES_MAX;
 
   /** Returns the number of buffered bytes. */
   int held();
 
-  /**
-   * Consumes bytes at {@link #DATA_AT}. Together with the buffered bytes, they must fit one log
-   * frame.
-   */
+  /** Consumes bytes at {@link #DATA_AT}. With the buffered bytes, they must fit one log record. */
   void accept(MemorySegment buffer, int count);
 
   /** Accepts any number of bytes, in pieces that fit the buffer. */
@@ -42,7 +38,7 @@ public sealed interface Sink permits Sink.Lines, Sink.Frames, MaskedSink {
   /** Writes the buffered bytes. Called when no more data is expected soon. */
   void flush(MemorySegment buffer);
 
-  /** The pipe has ended. */
+  /** Called when the pipe reaches end of file. */
   void end(MemorySegment buffer);
 
   /** Whether all input was well-formed. */
@@ -51,14 +47,12 @@ public sealed interface Sink permits Sink.Lines, Sink.Frames, MaskedSink {
   /** Called when bytes were dropped unread because the file reached its limit. */
   default void missed() {}
 
-  /**
-   * Whether results are missing from the file. A truncated log does not count; it gets a notice.
-   */
+  /** Whether SQL results are missing from the file. A truncated log does not count. */
   default boolean lost() {
     return false;
   }
 
-  /** Writes log frames that end at line boundaries, unless a line is incomplete or too long. */
+  /** Writes log records that end at line boundaries, unless a line is incomplete or too long. */
   final class Lines implements Sink {
     private static final byte[] NONE = {};
 
@@ -116,10 +110,7 @@ public sealed interface Sink permits Sink.Lines, Sink.Frames, MaskedSink {
     }
   }
 
-  /**
-   * Copies complete frames. After malformed data, the rest is logged as stderr so that users see
-   * it.
-   */
+  /** Copies already encoded records. After malformed data, the rest is shown to users as stderr. */
   final class Frames implements Sink {
     private final OutputFile file;
     private final Lines rest;

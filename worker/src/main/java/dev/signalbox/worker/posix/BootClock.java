@@ -23,7 +23,7 @@ import java.nio.file.Path;
 public final class BootClock {
   private static final int CLOCK_BOOTTIME = 7;
 
-  // Not in Libc, because a server would then link all of its functions.
+  // Not in {@code Libc}, whose initialization would make a server link many unused functions.
   @SuppressWarnings("restricted") // Java has no other access to this clock.
   private static final MethodHandle CLOCK_GETTIME =
       Linker.nativeLinker()

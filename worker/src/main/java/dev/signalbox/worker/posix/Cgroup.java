@@ -43,7 +43,7 @@ public final class Cgroup {
     }
   }
 
-  /** A quota, and a weight for when the machine is busy. One CPU has the default weight. */
+  /** Sets the CPU quota, and a proportional weight in which one CPU equals the kernel's default. */
   private void limitCpu(long millis) throws IOException {
     long quotaMicros = millis * CPU_PERIOD_MICROS / 1_000;
     if (unified) {
@@ -62,21 +62,21 @@ public final class Cgroup {
   }
 
   /**
-   * Whether the kernel has dropped its limits, as it does with v2 when the service stops. Setting
-   * them again would not help, because the memory that is already in use would not count.
+   * Whether the kernel has dropped this cgroup's limits, as v2 does when the systemd service stops.
+   * Setting them again would not help, because memory already in use would not count.
    */
   public boolean hasLostLimits(ProcessTable table) {
     return unified
         && KeyedNumbers.get(table.text(file(Cgroups.PIDS, "pids.max").toString()), "") == 0;
   }
 
-  /** Whether the kernel has killed one of its processes, for its limit or for the machine's. */
+  /** Whether a process here was OOM-killed, at the cgroup's limit or the machine's. */
   public boolean hadOomKill(ProcessTable table) {
     String events = table.text(memory("memory.events", "memory.oom_control").toString());
     return KeyedNumbers.get(events, "oom_kill ") > 0;
   }
 
-  /** Whether its memory has reached the limit. The kernel can stop a few pages short of it. */
+  /** Whether memory use has reached the limit. An OOM kill can come a few pages short of it. */
   public boolean hasReached(long limitBytes) {
     String text = Cgroups.read(memory("memory.events", "memory.max_usage_in_bytes"));
     return unified
@@ -84,7 +84,7 @@ public final class Cgroup {
         : limitBytes > 0 && KeyedNumbers.get(text, "") >= limitBytes / 10 * 9;
   }
 
-  /** Whether the kernel has rejected it a process or a thread. */
+  /** Whether creating a process or thread has failed at the cgroup's pids limit. */
   public boolean hadRejectedFork(ProcessTable table) {
     return KeyedNumbers.get(table.text(file(Cgroups.PIDS, "pids.events").toString()), "max ") > 0;
   }

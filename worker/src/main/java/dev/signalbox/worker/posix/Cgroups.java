@@ -37,8 +37,8 @@ public final class Cgroups {
   private static final String UNIFIED = "";
 
   /**
-   * A v2 cgroup with controllers for its children can have no processes, so ours are in a child of
-   * this name. Since version 254, systemd starts the services there.
+   * The child cgroup for Signalbox's own processes, because a v2 cgroup that delegates controllers
+   * cannot have any. Since version 254, systemd starts the services there.
    */
   private static final String LEAF = "signalbox";
 
@@ -161,7 +161,7 @@ public final class Cgroups {
     return limits.stream().filter(limit -> limit > 0).reduce(bytes, Math::min);
   }
 
-  /** For example {@code cgroup v2}. */
+  /** Describes how limits are enforced, for example {@code cgroup v2}. */
   public String description() {
     if (parents.isEmpty()) {
       return FALLBACK + ", because " + problem;
@@ -221,7 +221,7 @@ public final class Cgroups {
     if (List.of(read(control).split("\\s")).containsAll(parents.keySet())) {
       return;
     }
-    // Only the machine's root has no type, and only it may have both processes and controllers.
+    // Only the root cgroup lacks cgroup.type, and may have both processes and controllers.
     if (Files.exists(parent.resolve("cgroup.type"))) {
       Path leaf = Files.createDirectories(parent.resolve(LEAF));
       for (String process : read(parent.resolve("cgroup.procs")).lines().toList()) {

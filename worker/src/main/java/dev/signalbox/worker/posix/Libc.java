@@ -347,7 +347,6 @@ final class Libc {
     return result == -1 ? -state.get(JAVA_INT, ERRNO_OFFSET) : result;
   }
 
-  /** A call of a method handle. */
   public interface Call {
     long run() throws Throwable;
   }

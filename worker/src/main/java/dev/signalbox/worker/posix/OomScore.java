@@ -9,7 +9,7 @@ import java.lang.foreign.MemorySegment;
  * the task's first children.
  */
 public final class OomScore {
-  /** The OOM score adjustment for tasks, equivalent to using half of the machine's memory more. */
+  /** The oom_score_adj of tasks, which counts like using an extra half of the machine's memory. */
   public static final int OF_TASKS = 500;
 
   private static final String FILE = "/proc/self/oom_score_adj";
@@ -39,7 +39,7 @@ public final class OomScore {
     write(own);
   }
 
-  /** A failure leaves tasks with the supervisor's score, which is no reason not to run them. */
+  /** Sets oom_score_adj. Errors are ignored, because tasks can run with the unchanged score. */
   private void write(MemorySegment text) {
     libc.pwrite(fd, text, text.byteSize() - 1, 0);
   }

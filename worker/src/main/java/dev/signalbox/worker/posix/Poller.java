@@ -18,7 +18,7 @@ public final class Poller {
   private static final int MODIFY = 3;
   private static final int EVENTS_MAX = 256;
 
-  /** A descriptor that is waited for. */
+  /** A file descriptor that is registered with epoll. */
   public record Watch(int fd, long token) {}
 
   private final Libc libc;
@@ -51,9 +51,7 @@ public final class Poller {
   }
 
   /**
-   * Watches a descriptor.
-   *
-   * @param interest 0 is for errors and the other end's closing only
+   * Changes the events to wait for. With an {@code interest} of 0, only errors and hang-ups count.
    */
   public void change(Watch watch, int interest) {
     control(MODIFY, watch, interest);

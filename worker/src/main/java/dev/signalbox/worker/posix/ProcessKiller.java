@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
  * Finds and kills all processes of an attempt (its family), including detached ones.
  * <p>Orphans are reparented to the supervisor's main thread, which spawns nothing, so its children
  * are exactly the orphans. If there are none, an attempt whose main process has exited has no
- * processes left. An orphan's owner is identified by session, process group, environment marker or
- * rlimit mark. Failing that, it is found by elimination among the attempts that were running when
- * the orphan was first seen.
+ * processes left. An orphan's owner is identified by session, process group, or an id inherited in
+ * its environment or an rlimit. Failing that, it is found by elimination among the attempts that
+ * were running when the orphan was first seen.
  */
 public final class ProcessKiller {
   /** The processes of one attempt. */
@@ -33,16 +33,16 @@ public final class ProcessKiller {
     final Runnable cleared;
     final BiConsumer<Integer, Long> strayed;
 
-    /** The start times, by pid, of processes attributed to this family only by elimination. */
+    /** Start times, by pid, of unidentified orphans that no other attempt could have started. */
     public final Map<Integer, Long> strays = new LinkedHashMap<>();
 
-    /** The run whose shared processes it may use; 0 for none. */
+    /** The attempt's run, whose attempts may share processes such as an interpreter; 0 for none. */
     public long run;
 
     public int leader;
     public long startTicks;
 
-    /** The resource usage of the family's reaped processes. */
+    /** The resource usage of the attempt's reaped processes. */
     public Usage collected = Usage.NONE;
 
     /**
@@ -78,7 +78,7 @@ public final class ProcessKiller {
 
   private static final long LOOK_MS = 500;
 
-  /** How long a run's shared processes wait for its next attempt. */
+  /** How long processes that a run's attempts share are kept alive between attempts. */
   private static final long SHARED_IDLE_MS = 5_000;
 
   private static final long ROUND_MS = 5;
@@ -125,13 +125,13 @@ public final class ProcessKiller {
     self = (int) ProcessHandle.current().pid();
   }
 
-  /** A family is about to start. A fast process can leave orphans before {@link #add} is called. */
+  /** Registers an attempt before its spawn, because it may leave orphans before {@link #add}. */
   public void expect(Family family) {
     markers.put(family.marker, family);
     marks.put(family.mark, family);
   }
 
-  /** Tracks a family that has started, or that a dead supervisor left behind. */
+  /** Tracks the processes of an attempt that has started, or that a dead supervisor left behind. */
   public void add(Family family) {
     families.add(family);
     expect(family);
@@ -141,7 +141,7 @@ public final class ProcessKiller {
     }
   }
 
-  /** Stops tracking the family of a finished attempt. */
+  /** Stops tracking a finished attempt's processes. */
   public void remove(Family family) {
     families.remove(family);
     markers.remove(family.marker);
@@ -169,13 +169,13 @@ public final class ProcessKiller {
     return markers.values().stream().anyMatch(family -> family.run == run);
   }
 
-  /** Sends SIGTERM to all of the family's processes. */
+  /** Sends SIGTERM to all of an attempt's processes. */
   public void terminate(Family family) {
     ending.add(family);
     roundSoon(0);
   }
 
-  /** Kills all of the family's processes, then calls {@link Family#cleared}. */
+  /** Kills all of an attempt's processes, then calls {@link Family#cleared}. */
   public void kill(Family family) {
     if (killing.add(family)) {
       backoff.reset();
@@ -183,12 +183,12 @@ public final class ProcessKiller {
     roundSoon(0);
   }
 
-  /** Whether a live orphan is known to belong to this family. */
+  /** Whether a live orphan process is known to belong to this attempt. */
   public boolean holds(Family family) {
     return orphans.values().stream().anyMatch(orphan -> orphan.owner == family);
   }
 
-  /** The orphans that {@link #holds} counts, in their current state. */
+  /** Returns the attempt's known orphan processes, reread from /proc. */
   public List<Proc> orphansOf(Family family) {
     return orphans.values().stream()
         .filter(orphan -> orphan.owner == family)
@@ -196,7 +196,7 @@ public final class ProcessKiller {
         .toList();
   }
 
-  /** All living processes of a family. Scans the whole process table. */
+  /** Returns all live processes of an attempt. Scans the whole process table. */
   public List<Proc> membersOf(Family family) {
     return members().getOrDefault(family, List.of());
   }
@@ -205,15 +205,15 @@ public final class ProcessKiller {
     return table;
   }
 
-  /** Whether the family has live processes other than its main process. */
+  /** Whether the attempt has live processes other than its main process. */
   public boolean hasOthers(Family family) {
     look();
     return holds(family) || table.hasChildren(family.leader);
   }
 
   /**
-   * Reaps dead orphans, and determines the owners of new ones.
-   * @return whether it killed new orphans of a family that is being killed
+   * Reaps dead orphan processes, and finds the attempts that new ones belong to.
+   * @return whether it killed new orphans of an attempt that is being killed
    */
   public boolean look() {
     boolean killed = false;
@@ -244,7 +244,7 @@ public final class ProcessKiller {
     return killed;
   }
 
-  /** An orphan that ends before it is adopted still shows its session and limits. */
+  /** Finds an orphan's attempt before reaping it, while /proc still has its session and rlimits. */
   private @Nullable Family ownerIfEnded(int pid) {
     Orphan known = orphans.get(pid);
     Proc proc = known == null ? table.find(pid) : null;
@@ -256,8 +256,7 @@ public final class ProcessKiller {
     if (children != null) {
       return children;
     }
-    // Without /proc children lists, treat every child that is not a family's main process as an
-    // orphan.
+    // Without /proc children lists, every child but the attempts' main processes is an orphan.
     Set<Integer> leaders = new HashSet<>();
     families.forEach(family -> leaders.add(family.leader));
     return table.scan().stream()
@@ -303,7 +302,7 @@ public final class ProcessKiller {
     return owner != null && killing.contains(owner) && table.signal(proc, Libc.SIGKILL);
   }
 
-  /** Identifies a process's family by its session, process group, environment or rlimit mark. */
+  /** Finds a process's attempt by its session, process group or inherited attempt id. */
   private @Nullable Family bearer(Proc proc) {
     for (Family family : families) {
       if (family.leader != 0
@@ -315,7 +314,7 @@ public final class ProcessKiller {
     return marked(proc.pid());
   }
 
-  /** Identifies a process's family by its environment marker or rlimit mark. */
+  /** Finds a process's attempt by the id that it inherited in its environment or an rlimit. */
   private @Nullable Family marked(int pid) {
     Family family = markers.get(table.marker(pid));
     if (family != null) {
@@ -331,7 +330,7 @@ public final class ProcessKiller {
         : shared.get(run);
   }
 
-  /** Whether an unrelated process has reused the pid of the family's main process. */
+  /** Whether an unrelated process has reused the pid of the attempt's main process. */
   private boolean reused(Family family) {
     Proc leader = table.find(family.leader);
     return leader != null && leader.startTicks() != family.startTicks;
@@ -344,7 +343,7 @@ public final class ProcessKiller {
     }
   }
 
-  /** Signals all families that are being stopped, with one shared scan of the process table. */
+  /** Signals all attempts that are being stopped, with one shared scan of the process table. */
   private void round() {
     roundDue = false;
     long startNs = System.nanoTime();
@@ -419,7 +418,7 @@ public final class ProcessKiller {
     return a.pid() == b.pid() && a.startTicks() == b.startTicks();
   }
 
-  /** The living processes of each family, by one scan. */
+  /** Returns the live processes of each attempt, from one scan of /proc. */
   public Map<Family, List<Proc>> members() {
     Map<Integer, Proc> procs = new HashMap<>();
     table.scan().forEach(proc -> procs.put(proc.pid(), proc));
@@ -447,7 +446,7 @@ public final class ProcessKiller {
       owner = owner != null ? owner : leaders.get(proc.group());
       Orphan orphan = orphans.get(proc.pid());
       owner = owner != null || orphan == null ? owner : orphan.owner;
-      // No member is older than its family's main process, so most processes need not be read.
+      // Skip processes older than every attempt, which avoids most reads of /proc.
       owner = owner != null || proc.startTicks() < oldestTicks ? owner : marked(proc.pid());
       if (owner != null && proc.pid() != self) {
         owners.put(proc.pid(), owner);
@@ -463,7 +462,7 @@ public final class ProcessKiller {
     return members;
   }
 
-  /** Identifies a process's family by its ancestors. */
+  /** Finds a process's attempt through its ancestors. */
   private @Nullable Family inherited(
       Proc proc, Map<Integer, Proc> procs, Map<Integer, Family> owners) {
     Proc at = proc;

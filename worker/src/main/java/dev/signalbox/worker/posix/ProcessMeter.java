@@ -1,20 +1,19 @@
 package dev.signalbox.worker.posix;
 
-/** Reads what living processes use. A process that has ended uses nothing. */
+/** Reads the memory and CPU use of processes from /proc. Exited processes report zero. */
 public record ProcessMeter(ProcessTable table) {
   private static final long KIB = 1024;
   private static final long MS_PER_TICK = 10;
 
-  /** In /proc/PID/stat after the name: the user and system time, and those of its children. */
+  /** The index of utime in /proc/PID/stat, counted after the name. stime, cutime, cstime follow. */
   private static final int FIRST_TIME_FIELD = 11;
 
   private static final int TIME_FIELDS = 4;
 
   /**
-   * One process at one moment, in bytes.
-   *
-   * @param peak the most that was resident since it started its program
-   * @param anonymous the resident memory that is not a file, and so cannot be reclaimed
+   * A sample of one process's memory use, in bytes.
+   * @param peak the highest resident size since its exec
+   * @param anonymous the resident memory that is not file-backed, and so cannot be reclaimed
    */
   public record Sample(int pid, long resident, long peak, long anonymous, long threads) {}
 

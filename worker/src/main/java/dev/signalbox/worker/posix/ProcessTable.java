@@ -62,7 +62,6 @@ public final class ProcessTable {
     return all;
   }
 
-  /** The process of this id, if there is one. */
   @Nullable Proc find(int pid) {
     byte[] stat = read("/proc/" + pid + "/stat", CHUNK_BYTES);
     return stat == null ? null : parse(pid, new String(stat, StandardCharsets.ISO_8859_1));
@@ -133,7 +132,7 @@ public final class ProcessTable {
   }
 
   /**
-   * Encodes a marker as a value of the otherwise unused RLIMIT_RTTIME (in microseconds). The value
+   * Hashes an attempt's id into a value for the otherwise unused RLIMIT_RTTIME (microseconds). It
    * is too large to limit anything, but children inherit it even with a new environment or session.
    */
   public static long markOf(String marker) {
@@ -141,18 +140,18 @@ public final class ProcessTable {
     return UUID.nameUUIDFromBytes(bytes).getLeastSignificantBits() >>> 2 | MARK_BIT;
   }
 
-  /** The run whose attempts share a process with this mark, or 0. */
+  /** Decodes the run id from the RLIMIT_RTTIME of a process that a run's attempts share; else 0. */
   static long runOf(long mark) {
     return (mark > RUN_MARK_BIT && mark < MARK_BIT) ? mark - RUN_MARK_BIT : 0;
   }
 
-  /** Marks this process, and so every process that it starts from now on. */
+  /** Sets this process's RLIMIT_RTTIME to an attempt's id, for new children to inherit. */
   public void markSelf(long mark) {
     // Fails under a lower hard limit. Tasks are then identified by session and environment only.
     libc.setSoftLimit(Libc.RLIMIT_RTTIME, mark);
   }
 
-  /** Returns the process's rlimit mark (see {@link #markOf}); 0 if it has none. */
+  /** Returns the process's RLIMIT_RTTIME, which identifies its attempt; 0 if unlimited. */
   long mark(int pid) {
     return limit(pid, MARKED_LIMIT);
   }

@@ -22,14 +22,14 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 
-/** Turns Python and dbt tasks, and programs with requirements, into a script of the runner. */
+/** Turns Python and dbt tasks, and tasks that need Python packages, into launcher scripts. */
 public final class RunnerScript {
-  /** The option that says why results cannot be passed on as files. */
+  /** The Python launcher's option with the reason why results cannot be passed on as files. */
   public static final String NO_RESULTS = "no-results";
 
   private RunnerScript() {}
 
-  /** Returns any other kind of task as it is. Its references must be resolved. */
+  /** Converts a task that needs Python into a script task, and returns others unchanged. */
   public static TaskSpec replace(TaskSpec resolved, Resolver resolver, Run run, int index)
       throws ExpressionException {
     if (!(resolved.action() instanceof Action.PythonProgram)
@@ -42,9 +42,8 @@ public final class RunnerScript {
   }
 
   /**
-   * Empty for a task that runs no program.
-   *
-   * @param done the fingerprints of the child tasks that need not run again
+   * Builds the call of the Python launcher; empty for a task that runs no program.
+   * @param done the fingerprints of subtasks, such as dbt models, that need not run again
    */
   public static Optional<RunnerCall> call(
       TaskSpec resolved, Resolver resolver, TaskSpec written, List<String> done)
@@ -66,7 +65,7 @@ public final class RunnerScript {
     for (var each : ((Action.PythonProgram) written.action()).params().entrySet()) {
       String text = Objects.requireNonNull(task.params().get(each.getKey())).text();
       String json = json(each.getValue(), resolver, written);
-      // Functions without @task get a scalar item as a string, as they did in release 0.4.
+      // For compatibility with 0.4, only @task functions get a loop's scalar item with its type.
       boolean exact = isTypedItem(each.getValue(), written) && JsonArray.isJson(text);
       params.put(each.getKey(), exact ? List.of(text, json, text) : List.of(text, json));
     }
@@ -94,7 +93,7 @@ public final class RunnerScript {
         && written.text().equals(task.env().get(FanOut.VARIABLE));
   }
 
-  /** An argument that is one reference has the type of that value. */
+  /** Returns an argument as JSON. A lone reference keeps the type of the referenced value. */
   private static String json(Action.Argument written, Resolver resolver, TaskSpec task)
       throws ExpressionException {
     String text = resolver.text(written.text());

@@ -28,10 +28,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Fetches the credentials of attempts before they start, and renews their token files while they
- * run. Each attempt that has credentials has a thread for that. Thread-safe.
- *
- * <p>The state does not have the values of referenced secrets, so a restarted worker finds what to
- * mask in a file in shared memory.
+ * run, on one thread per attempt. Thread-safe.
+ * <p>Secrets from external stores are not replicated, so they are saved in shared memory for a
+ * restarted worker to mask.
  */
 final class AttemptCredentials {
   private static final Logger LOG = LoggerFactory.getLogger(AttemptCredentials.class);
@@ -43,7 +42,7 @@ final class AttemptCredentials {
 
   private static final String MASKS = "masks";
 
-  /** What is known of one attempt. */
+  /** The credentials and renewal status of one attempt. */
   private static final class Holder {
     volatile @Nullable Thread thread;
     volatile Credentials.@Nullable Granted granted;
@@ -112,7 +111,7 @@ final class AttemptCredentials {
   private boolean accept(Held attempt, Holder holder, Credentials.Granted granted) {
     List<String> masked = new TaskSource(attempt, granted.secrets()).masked();
     try {
-      // The holder's lock keeps a removal from leaving these files behind.
+      // Lock, so that a concurrent removal of the attempt cannot leave these files behind.
       synchronized (holder) {
         if (!holder.equals(holders.get(attempt.key()))) {
           return false;
@@ -134,8 +133,8 @@ final class AttemptCredentials {
   }
 
   /**
-   * What to mask for an attempt from before a restart. After a reboot that takes one request to the
-   * server, and is empty if the request fails.
+   * Returns the secrets to mask for an attempt from before a restart. After a reboot they are
+   * requested from the server, and the result is empty if that fails.
    */
   Optional<List<String>> recoverMasks(Held attempt) {
     Path directory = files.path(attempt.key());
@@ -157,8 +156,8 @@ final class AttemptCredentials {
   }
 
   /**
-   * Renews the attempt's token files until it is removed. Tokens from before a restart or an
-   * adoption are renewed at once.
+   * Renews the attempt's token files until it is removed. After a restart, or taking over another
+   * attempt's pod, they are renewed at once.
    */
   void startRenewing(Held attempt, Engine engine) {
     if (attempt.run().taskSpec(attempt.task()).get(TaskOption.IDENTITY).isNone()) {
@@ -261,7 +260,7 @@ final class AttemptCredentials {
     }
   }
 
-  /** Leaves the files, for the next start of the worker. */
+  /** Stops the threads, but keeps the saved secrets for the worker's next start. */
   void close() {
     holders.values().forEach(AttemptCredentials::interrupt);
   }

@@ -14,7 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
 final class AttemptMasks {
   private final Map<AttemptKey, List<String>> secrets = new ConcurrentHashMap<>();
 
-  /** The engine masks the same values in the attempt's output. */
+  /** Registers secrets to mask in the attempt's messages and, through the engine, in its output. */
   void add(Engine engine, AttemptKey key, List<String> values) {
     secrets.put(key, values);
     engine.hide(key, values);

@@ -5,7 +5,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Parses child tasks from an attempt's log. Dependency and progress lines precede each report. */
+/**
+ * Parses subtasks, such as dbt models, from an attempt's log. A subtask's "needs" and "progress"
+ * lines precede its status line.
+ */
 final class ChildLines {
   private static final int ITEMS_MAX = 5_000;
 

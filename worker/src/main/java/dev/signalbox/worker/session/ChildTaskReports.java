@@ -27,15 +27,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Adds the child tasks and tables of dbt attempts to a worker's reports. They are read from the
- * attempt's output file, which every engine writes and a restarted worker finds again. An attempt's
- * end is reported after all of its children.
+ * Adds the subtasks (models and tests) and tables of dbt attempts to a worker's reports. They are
+ * read from the attempt's output file, which every engine writes and which survives restarts. An
+ * attempt's end is reported after all of its subtasks.
  */
 final class ChildTaskReports implements Reports {
   private static final Logger LOG = LoggerFactory.getLogger(ChildTaskReports.class);
   private static final long INTERVAL_MS = 500;
 
-  /** Limits the size of a command, and the time for which other orders wait. */
+  /** Limits the size of one report, and how long reading it delays starts and stops. */
   private static final int BATCH_BYTES = 256 * 1024;
 
   private final WorkerContext context;
@@ -123,7 +123,7 @@ final class ChildTaskReports implements Reports {
       }
     }
 
-    /** Completes when all that the file has is reported, and fails if a report does. */
+    /** Reports the output file's new subtasks. The returned stage fails if a report fails. */
     synchronized CompletionStage<Boolean> flush() {
       lastFlush =
           lastFlush.exceptionally(_ -> false).thenComposeAsync(_ -> next(), context.orders());
@@ -141,7 +141,7 @@ final class ChildTaskReports implements Reports {
       return sent.thenRun(unreported::clear).thenComposeAsync(_ -> next(), context.orders());
     }
 
-    /** Returns whether the file had a further frame. */
+    /** Reads the next batch of the output file, and returns whether there was any. */
     private boolean read() {
       long start = offset;
       try (var in =

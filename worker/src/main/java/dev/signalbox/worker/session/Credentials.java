@@ -4,13 +4,9 @@ import dev.signalbox.core.access.TaskSecrets;
 import dev.signalbox.core.run.AttemptKey;
 import java.util.Map;
 
-/**
- * Gets from a server what an attempt needs beyond its order: tokens, and secrets from external
- * stores.
- */
+/** Fetches an attempt's identity tokens and externally stored secrets from a server. */
 @FunctionalInterface
 public interface Credentials {
-  /** The server's answer. */
   sealed interface Result {}
 
   /**

@@ -32,10 +32,10 @@ final class DbtTables {
       Pattern.compile(
           "\\[dbt\\.tables] (about|columns|inputs|loaded|rows|test) (.*)", Pattern.DOTALL);
 
-  /** Limits the size of the report. The runner lists test results first, so they fit. */
+  /** Limits the table metadata in a report. Test results are logged first, so they fit. */
   private static final long OBSERVED_BYTES_MAX = 2 * 1024 * 1024;
 
-  /** Empty for an ad hoc run. */
+  /** The data source that qualifies table names; empty for an ad hoc run. */
   private final String source;
 
   private final Set<String> reads = new TreeSet<>();

@@ -34,7 +34,7 @@ record EndReports(boolean resumable, boolean mayBeOld) {
   AttemptCommand.ReportEnded of(AttemptKey key, Outcome outcome, long startedMs, double random) {
     var plain = new AttemptCommand.ReportEnded(key, outcome, startedMs, random);
     boolean succeeded = outcome.state() == AttemptState.SUCCEEDED;
-    // A program that continues at its failed statement inherits the announcements as outputs.
+    // A failed SQL program that can resume keeps all its outputs for the next attempt.
     if (outcome.values().isEmpty() || (!succeeded && outcome.values().has(SqlSteps.RESUME_VALUE))) {
       return plain;
     }
@@ -49,9 +49,7 @@ record EndReports(boolean resumable, boolean mayBeOld) {
     }
   }
 
-  /**
-   * A success whose updates or events cannot be recorded is a failure, because jobs wait for them.
-   */
+  /** Fails an attempt whose dataset updates or events cannot be recorded, since jobs await them. */
   static AttemptCommand.ReportEnded rejected(AttemptCommand.ReportEnded end, String why) {
     return rejected(end, end.events().isEmpty() ? "dataset updates" : "events", why);
   }
@@ -75,8 +73,8 @@ record EndReports(boolean resumable, boolean mayBeOld) {
       if (!mayBeOld) {
         return rejected(end, "events", TaskEvent.OUTPUT + ": " + e.getMessage());
       }
-      // In a 0.4 task, invalid events are ordinary outputs, so remove the suffix that numbers
-      // events.
+      // Release 0.4 had no events, so keep invalid ones as plain outputs, without their number
+      // suffix.
       Values.Builder all = end.outcome().values().edit();
       outputs
           .filter(TaskEvent::isOutput)

@@ -42,12 +42,12 @@ public final class EngineKinds {
           task.action().kind();
       case Action.Extension _ -> "command";
 case Action.AwaitedJob _ -> Action.Wait.KIND;
-      // The state machine runs these, so no engine has their kind.
+      // These tasks never reach a worker, so no engine is registered for "job".
       case Action.NestedJob _, Action.DetachedJob _, Action.Loop _ -> "job";
     };
   }
 
-  /** The end of an attempt whose engine the worker lacks. */
+  /** Returns the failure for a task of a kind that this worker has no engine for. */
   static Outcome missing(WorkerPort.Held attempt) {
     return Outcome.failed(
         ErrorCode.ENGINE_NOT_FOUND, "this worker cannot run tasks of kind " + of(attempt));

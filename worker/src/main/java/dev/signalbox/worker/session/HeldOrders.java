@@ -15,7 +15,7 @@ import dev.signalbox.worker.session.WorkerPort.Held;
 import java.io.IOException;
 import java.util.Map;
 
-/** Derives what an engine needs from an attempt that the worker holds. */
+/** Builds an engine's inputs for an attempt that is assigned to this worker. */
 final class HeldOrders {
   private HeldOrders() {}
 

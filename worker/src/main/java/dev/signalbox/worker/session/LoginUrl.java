@@ -34,9 +34,8 @@ public record LoginUrl(String url, List<String> secrets) {
       Pattern.compile("(?i)(?:pass|pwd|secret|token|credential|key)[a-z0-9_.-]*=([^&;]+)");
 
   /**
-   * The configured user and password win over those of the URL.
-   *
-   * @param sqlFlow writes MySQL's URLs as SQLFlow's images parse them
+   * Builds the URL. The configured user and password override those in the source's URL.
+   * @param sqlFlow whether to write MySQL URLs in the format of SQLFlow's container images
    */
   public static LoginUrl of(SourceLogin source, boolean sqlFlow) {
     String url = Datasource.withoutJdbc(DialectOption.remove(source.url()));
@@ -103,7 +102,7 @@ public record LoginUrl(String url, List<String> secrets) {
     try {
       return URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);
     } catch (IllegalArgumentException e) {
-      return text; // A literal percent sign.
+      return text; // Not valid URL encoding, so the percent sign is literal.
     }
   }
 

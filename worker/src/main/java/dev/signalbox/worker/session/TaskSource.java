@@ -29,10 +29,9 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Gives an attempt its data source: a SQL task as settings, and any other task as a URL in its
- * environment.
- *
- * @param secrets decrypted
+ * Passes a database connection to an attempt: as settings for a SQL task, and otherwise as a URL in
+ * its environment.
+ * @param secrets the task's decrypted secrets
  */
 record TaskSource(Held attempt, TaskSecrets secrets) {
   private TaskSpec task() {
@@ -127,7 +126,7 @@ record TaskSource(Held attempt, TaskSecrets secrets) {
  // An extension may put a secret into a URL, which a service may then quote.
  return task().action() instanceof Action.Extension ? values.stream().flatMap(value -> Stream.of(value, LoginUrl.encode(value))).distinct().toList() : values;
     }
-    // The URL may have a former value of the secret.
+    // Also mask the URL's own password, which may be an earlier value of the secret.
     return Stream.concat(
             secrets.values().values().stream()
                 .flatMap(value -> Stream.of(value, LoginUrl.encode(value))),
@@ -138,7 +137,7 @@ record TaskSource(Held attempt, TaskSecrets secrets) {
 
   AttemptOrder applyTo(AttemptOrder resolved) {
     Map<String, String> env = new TreeMap<>(resolved.task().env());
-    // A variable may have been deleted since the run was created.
+    // Replace the variables saved at the run's creation, since some may have been deleted.
     String prefix = VariableReferences.ENVIRONMENT;
     env.keySet()
         .removeIf(

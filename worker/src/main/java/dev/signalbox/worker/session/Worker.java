@@ -56,10 +56,10 @@ public final class Worker implements WorkerPort, AttemptListener {
   private final WorkerContext context;
   private final ChildTaskReports reports;
   private final Map<String, Engine> engines = new HashMap<>();
-  // Ends that are being reported, so that an engine that repeats itself makes no second report.
+  // Attempts whose end is being reported, to ignore duplicate notifications from an engine.
   private final Set<AttemptKey> ending = ConcurrentHashMap.newKeySet();
   private final Map<AttemptKey, Long> startedMs = new ConcurrentHashMap<>();
-  // The latest waiting reason of each attempt. Only its report is retried.
+  // Why each attempt is waiting. A failed report is retried only if its reason is still current.
   private final Map<AttemptKey, String> waits = new ConcurrentHashMap<>();
   // The engine of each attempt. Confined to the {@code orders} executor.
   private final Map<AttemptKey, Engine> enginesByAttempt = new HashMap<>();
@@ -93,7 +93,7 @@ public final class Worker implements WorkerPort, AttemptListener {
     return this;
   }
 
-  /** Lets attempts have identities and referenced secrets. Called before anything else. */
+  /** Enables identity tokens and external secrets for attempts. Must be called first. */
   public Worker with(Credentials server, Path directory) {
     credentials = Optional.of(new AttemptCredentials(server, directory, this));
     return this;
@@ -115,7 +115,7 @@ public final class Worker implements WorkerPort, AttemptListener {
 
   @Override
   public void start(Held attempt) {
-    // Capture the lease now, because the order may stay queued until a later lease begins.
+    // Capture the lease now, because this start may stay queued until a later lease begins.
     LeasePeriod period = lease.period();
     context.orders().execute(() -> startNow(attempt, period));
   }
@@ -211,7 +211,7 @@ public final class Worker implements WorkerPort, AttemptListener {
 
   private Optional<List<String>> recoverMasks(Held attempt) {
     List<String> now = new TaskSource(attempt, stored(attempt).secrets()).masked();
-    // Add the saved masks: a secret may have come from an external store when the attempt started.
+    // Also mask the saved secrets, which came from an external store when the attempt started.
     return credentials.isPresent()
         ? credentials
             .get()
@@ -258,14 +258,14 @@ public final class Worker implements WorkerPort, AttemptListener {
             attempt.secrets().source().policyEntries(),
             attempt.secrets().target().policyEntries());
     if (forbidden.isPresent()) {
-      // A repeated order must not end an attempt that started under an earlier policy.
+      // A repeated start request must not end an attempt that started under an earlier policy.
       if (!startedMs.containsKey(attempt.key())) {
         ended(attempt.key(), Outcome.failed(forbidden.get()), 0, 0);
       }
       return;
     }
     if (attempt.needsCredentials() && granted(attempt).isEmpty()) {
-      // A repeated order must not end an attempt that started before a restart.
+      // A repeated start request must not end an attempt that started before a restart.
       if (!startedMs.containsKey(attempt.key())) {
         delayed.add(attempt.key());
         Runnable again = () -> startDelayed(attempt, period);

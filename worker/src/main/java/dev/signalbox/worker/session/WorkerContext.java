@@ -31,7 +31,7 @@ public record WorkerContext(
     UnaryOperator<TaskSecrets> opening,
     Compiling compiling) {
 
-  /** Renders a job's assets into a task's files, which may take a second. */
+  /** Renders a job's bundled files and templates for a task, which may take a second. */
   @FunctionalInterface
   public interface Compiling {
     /** The implementation for jobs without assets. */
@@ -58,7 +58,6 @@ public record WorkerContext(
     Path file(AttemptKey key, int task) throws IOException;
   }
 
-  /** A timer. */
   @FunctionalInterface
   public interface Later {
     void run(Runnable what, long delayMs);

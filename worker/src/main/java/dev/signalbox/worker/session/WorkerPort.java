@@ -38,8 +38,8 @@ public interface WorkerPort {
     }
 
     /**
-     * Uses the job's rules for tasks below feature level 6, which cannot record that they follow
-     * release 0.4.
+     * Returns the resolver for the task's references. A task stored before feature level 6 cannot
+     * record that it has release 0.4's semantics, so its job's setting applies.
      */
     Resolver resolver() {
       return JobRules.of(run.taskSpec(task)) == JobRules.UNSET

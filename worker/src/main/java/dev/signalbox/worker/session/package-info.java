@@ -1,6 +1,6 @@
 /**
- * A worker's session with the cluster: receives start and stop orders, and repeats reports until
- * they are applied. Must not know queues, other workers or the log.
+ * A worker's session with the cluster: receives start and stop requests, and repeats reports until
+ * they are applied. Must not know queues, other workers or the Raft log.
  */
 @org.jspecify.annotations.NullMarked
 package dev.signalbox.worker.session;

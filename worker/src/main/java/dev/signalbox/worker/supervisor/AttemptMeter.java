@@ -19,7 +19,7 @@ final class AttemptMeter {
   final long startedNs = System.nanoTime();
   final @Nullable Cgroup cgroup;
 
-  /** When its processes are sampled next. */
+  /** When the attempt's processes are sampled next. */
   long dueNs = startedNs;
 
   private final ProcessMeter processes;

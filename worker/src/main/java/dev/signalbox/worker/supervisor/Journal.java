@@ -30,9 +30,8 @@ import org.jspecify.annotations.Nullable;
  * kinds are skipped.
  */
 final class Journal {
-  /** A journal entry. */
   sealed interface Entry {
-    /** What follows was written in this {@link SupervisorDirectory#incarnation}. */
+    /** Identifies the machine boot and directory in which the following entries were written. */
     record Boot(String incarnation) implements Entry {}
 
     /** An attempt is about to start. */
@@ -41,7 +40,7 @@ final class Journal {
     /** The attempt's main process has started. */
     record Spawned(AttemptKey key, int pid, long startTicks, long startedMs) implements Entry {}
 
-    /** An unmarked process has been attributed to the attempt. */
+    /** An orphan process without an attempt id was attributed to the attempt by elimination. */
     record Stray(AttemptKey key, int pid, long startTicks) implements Entry {}
 
     /** The attempt has ended. */

@@ -37,7 +37,7 @@ final class Lease {
     requests = new LeaseEndRequests(timers);
   }
 
-  /** A renewal that is read after the deadline is for later attempts only. */
+  /** Extends the lease. If it has already expired, the current attempts are ended first. */
   void renew(Message.Renew renewal) {
     endIfOver();
     if (renewal.endNs() != 0) {
@@ -65,8 +65,8 @@ final class Lease {
   }
 
   /**
-   * Whether the attempt's order arrived after the lease expired, so another worker may have the
-   * task. The rejection is remembered in case the order is repeated under a new lease.
+   * Whether the attempt's start request arrived after the lease expired, so another worker may have
+   * the task. The rejection is remembered in case the request is repeated under a new lease.
    */
   boolean rejects(AttemptKey key) {
     if (isOver()) {
@@ -75,13 +75,14 @@ final class Lease {
     return rejected.contains(key);
   }
 
-  /** Discards the rejection and the lease-end request of a finished attempt. */
   void forget(AttemptKey key) {
     rejected.remove(key);
     requests.forget(key);
   }
 
-  /** Whether lease-end requests may still need to be sent, even if no process is left. */
+  /**
+   * Whether containers may still need to be stopped on lease expiry, even if no process is left.
+   */
   boolean hasPendingRequests() {
     return requests.hasDue() || (endNs != ENDLESS && !requests.isEmpty());
   }

@@ -31,7 +31,9 @@ final class Leftovers {
   private final ProcessKiller killer;
   private final ProcessTable table;
 
-  /** Remembered by pid, because a filter may close its input before it has written everything. */
+  /**
+   * The pids that have read stdin from a pipe. Kept, because they may close it before finishing.
+   */
   private final Set<Integer> filters = new HashSet<>();
 
   private final SortedMap<Integer, String> killed = new TreeMap<>();
@@ -46,10 +48,9 @@ final class Leftovers {
   }
 
   /**
-   * Whether to keep waiting. Once this returns false, the caller must kill the whole family.
-   *
+   * Whether to keep waiting. If not, the caller must kill all of the attempt's processes.
    * @param drained no process has the attempt's stdout or stderr open
-   * @param blocked the disk is full, so writers cannot finish and their time starts again
+   * @param blocked the disk is full, so writers cannot finish and their timeout restarts
    */
   boolean await(long nowNs, boolean drained, boolean blocked) {
     if (over) {

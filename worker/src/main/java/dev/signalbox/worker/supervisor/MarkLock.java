@@ -5,8 +5,8 @@ import java.lang.foreign.Arena;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serializes process starts. A task inherits its mark and its OOM score from this process, whose
- * threads share them, so they must not change before the task has forked.
+ * Serializes process starts. A task inherits an identifying rlimit and its OOM score from this
+ * process. Both are process-wide, so they must not change before the task has forked.
  */
 final class MarkLock {
   /** A start that takes this long has forked and is stuck in exec, for example on NFS. */

@@ -50,8 +50,8 @@ final class ProcessInput {
   }
 
   /**
-   * Accepts a part if the buffer has room and the part leaves no gap.
-   * @param tell called when there is room for another part, or there never will be
+   * Accepts a chunk of stdin if the buffer has room and its offset leaves no gap.
+   * @param tell called when there is room for another chunk, or there never will be
    */
   void take(InputPart part, Consumer<InputTaken> tell) {
     long known = taken - part.offset();
@@ -109,7 +109,7 @@ final class ProcessInput {
         return;
       }
       if (done < 0 && done != -Libc.EINTR) {
-        // The process has closed its end.
+        // The process has closed its stdin.
         close();
         return;
       }

@@ -24,10 +24,10 @@ final class ResourceWatch {
   private static final long NS_PER_MS = 1_000_000;
   private static final long FIRST_MS = 20;
 
-  /** A younger attempt is not worth a scan, so only its first process is sampled. */
+  /** Below this age, only an attempt's main process is sampled, without scanning /proc. */
   private static final long SCAN_AGE_MS = 100;
 
-  /** Until this age, its first process is also sampled while scans pause. */
+  /** Below this age, an attempt's main process is also sampled between scans of /proc. */
   private static final long SHORT_AGE_MS = 2_000;
 
   private static final long LIMITED_MS = 100;
@@ -90,7 +90,7 @@ final class ResourceWatch {
     return measured;
   }
 
-  /** This process's peak, which is read again only when an attempt's is higher. */
+  /** The supervisor's peak memory, which children inherit. Reread only if an attempt exceeds it. */
   private long inheritedBytes(Family family) {
     if (family.collected.peakMemoryBytes() > ownPeakBytes) {
       int self = (int) ProcessHandle.current().pid();
@@ -128,7 +128,7 @@ final class ResourceWatch {
     for (AttemptMeter meter : meters.values()) {
       if (ageMs(meter, nowNs) < SHORT_AGE_MS && meter.dueNs - nowNs <= 0) {
         meter.sample(List.of(meter.family.leader));
-        // An older attempt stays due until the next full scan.
+        // From SCAN_AGE_MS on, keep the due time so that the next /proc scan samples the attempt.
         meter.dueNs =
             ageMs(meter, nowNs) < SCAN_AGE_MS
                 ? nowNs + intervalMs(meter, nowNs) * NS_PER_MS

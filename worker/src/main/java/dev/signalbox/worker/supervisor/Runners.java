@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * their number and idle time are limited. A runner with unexpected activity is ended.
  */
 final class Runners {
-  /** The pool's key. A runner serves only orders with the same command and environment. */
+  /** The pool's key. A process is reused only for the same command and environment. */
   record Kind(List<String> argv, Map<String, String> env) {
     static Kind of(Order order) {
       return new Kind(order.argv(), order.env());
@@ -27,31 +27,30 @@ final class Runners {
   }
 
   /**
-   * A reusable process between two orders.
+   * A reusable process between two attempts.
    * @param marker the identifying value in its environment
-   * @param line the socket for its orders and exit codes
+   * @param line the socket for its requests and exit codes
    * @param out the read end of its stdout
    * @param err the read end of its stderr
-   * @param uses how many orders it has served
+   * @param uses how many attempts it has served
    */
   record Runner(
       Kind kind, String marker, int pid, long startTicks, int line, int out, int err, int uses) {}
 
-  /** An idle runner in the pool. */
   private record Idle(Runner runner, int pidfd, List<Poller.Watch> watches) {}
 
   private static final int IDLE_MAX = 16;
 
-  /** The number of runners kept after a burst. The others expire sooner. */
+  /** The number of idle processes kept after a burst. The others expire sooner. */
   private static final int RESERVE = 2;
 
   private static final long IDLE_MS = 10_000;
   private static final long RESERVE_MS = 5 * 60_000;
 
-  /** A runner is replaced after this many orders, to bound leaks in libraries. */
+  /** A process is replaced after this many attempts, to bound leaks in libraries. */
   private static final int USES_MAX = 10_000;
 
-  /** How long a dismissed runner has to exit before it is killed. */
+  /** How long a process has to exit after its stdin is closed, before it is killed. */
   private static final long LEAVE_MS = 2_000;
 
   private final Libc libc;
@@ -62,7 +61,6 @@ final class Runners {
   private final int[] status = new int[1];
   private final int idleMax;
 
-  /** Creates a pool of up to {@code idleMax} idle runners, capped at {@link #IDLE_MAX}. */
   Runners(PipeReader.Shared shared, int idleMax) {
     this.idleMax = Math.min(IDLE_MAX, idleMax);
     libc = shared.libc();
@@ -71,13 +69,13 @@ final class Runners {
     buffer = shared.buffer();
   }
 
-  /** Whether an idle runner can take the order. */
+  /** Whether an idle process has the requested command and environment. */
   boolean has(Order order) {
     Kind kind = Kind.of(order);
     return idle.stream().anyMatch(waiting -> waiting.runner().kind().equals(kind));
   }
 
-  /** Takes the most recently used matching runner, whose memory is warm; null if there is none. */
+  /** Takes the most recently used matching process, whose caches are warm; null if none. */
   @Nullable Runner take(Order order) {
     Kind kind = Kind.of(order);
     for (Idle waiting : idle) {
@@ -88,7 +86,7 @@ final class Runners {
     return null;
   }
 
-  /** Keeps a process for its next order, or ends it. */
+  /** Returns a process to the pool, or ends it if it cannot be reused. */
   void keep(Runner runner) {
     int pidfd = libc.pidfdOpen(runner.pid());
     if (runner.uses() >= USES_MAX || pidfd < 0) {
@@ -124,7 +122,7 @@ final class Runners {
     }
   }
 
-  /** Sends an order to a runner. If that fails, ends the runner and returns false. */
+  /** Sends a request to a pooled process. If that fails, ends the process and returns false. */
   boolean handOver(Runner runner, byte[] input) {
     if (write(runner.line(), input)) {
       return true;
@@ -149,7 +147,7 @@ final class Runners {
   }
 
   /**
-   * Watches for the exit code that a runner sends after an order.
+   * Watches for the exit code that a reusable process sends after each attempt.
    * @param answered called once the code is in {@link SupervisedAttempt#answer}
    */
   void listen(SupervisedAttempt attempt, Kind kind, int line, Runnable answered) {
@@ -168,12 +166,12 @@ final class Runners {
       poller.change(line, 0);
       answered.run();
     } else if (count != -Libc.EAGAIN && count != -Libc.EINTR) {
-      // The runner is exiting or must exit, so it gets no more orders.
+      // The process is exiting or must exit, so it is not reused.
       hangUp(attempt);
     }
   }
 
-  /** Closes the runner's control socket, which signals that no more orders follow. */
+  /** Closes a reusable process's socket, which signals that no more requests follow. */
   void hangUp(SupervisedAttempt attempt) {
     Poller.Watch line = attempt.line;
     if (line != null) {
@@ -184,9 +182,8 @@ final class Runners {
   }
 
   /**
-   * Detaches a finished runner from its attempt for {@link #keep}, if it is clean. Otherwise it is
-   * ended with the attempt.
-   * @param hasOthers whether it has left processes behind
+   * Detaches a process from its finished attempt for reuse. If it wrote malformed output or left
+   * processes behind ({@code hasOthers}), it ends with the attempt instead.
    */
   void part(SupervisedAttempt attempt, boolean hasOthers) {
     Poller.Watch line = attempt.line;
@@ -225,7 +222,7 @@ final class Runners {
     return waiting.runner();
   }
 
-  /** Closes a runner's input so that it exits, and kills it if it does not. */
+  /** Closes a pooled process's stdin so that it exits, and kills it if it does not. */
   private void dismiss(Runner runner) {
     libc.close(runner.line());
     libc.close(runner.out());

@@ -14,7 +14,7 @@ final class SpawnProblems {
 
   private SpawnProblems() {}
 
-  /** Validates the order. Returns the error, or empty text. */
+  /** Validates a start request. Returns the error, or an empty string. */
   static String before(Order order) {
     for (String argument : order.argv()) {
       if (argument.indexOf('\0') >= 0) {

@@ -27,7 +27,6 @@ import org.jspecify.annotations.Nullable;
  * ignored signals, or variables. Not thread-safe.
  */
 final class Spawner {
-  /** The result of a spawn. */
   sealed interface Spawned {
     /**
      * A started process.
@@ -114,7 +113,7 @@ final class Spawner {
   }
 
   /**
-   * Starts the order's process.
+   * Starts the requested process.
    * @param marker stored in its environment and an rlimit, to identify its descendants
    */
   Spawned spawn(Order order, String marker) {
@@ -126,9 +125,7 @@ final class Spawner {
     return spawned;
   }
 
-  /**
-   * Creates the order's cgroup. Returns null if it cannot, and sampling then enforces the limits.
-   */
+  /** Creates the attempt's cgroup. Returns null if it cannot; sampling then enforces the limits. */
   private @Nullable Cgroup cgroupFor(Order order) {
     try {
       return cgroups.get().create(order.resources()).orElse(null);
@@ -142,7 +139,7 @@ final class Spawner {
     try {
       return start(order, marker, cgroup);
     } catch (RuntimeException e) {
-      // An unexpected failure of one order must not end all other attempts.
+      // An unexpected failure of one start must not end all other attempts.
       return new Spawned.Failed(
           ErrorCode.EXEC_START_FAILED.message("the program could not be started: " + e));
     }

@@ -42,16 +42,16 @@ final class SupervisedAttempt {
   /** Watches the main process; null before it starts and after it is reaped. */
   Poller.@Nullable Watch process;
 
-  /** Whether the process may be reused for other orders. */
+  /** Whether the process may be reused for other attempts. */
   final boolean serial;
 
-  /** The command and environment that an order must have to reuse the process. */
+  /** The command and environment that another attempt must have to reuse the process. */
   Runners.@Nullable Kind kind;
 
-  /** The reusable process, before it receives this order and after it finishes it. */
+  /** The reusable process, set only before it starts this attempt and after it finishes. */
   Runners.@Nullable Runner runner;
 
-  /** How many orders its process has served, with this one. */
+  /** How many attempts the process has served, including this one. */
   int uses = 1;
 
   /** The socket on which a reusable process sends its exit code. */
@@ -67,12 +67,12 @@ final class SupervisedAttempt {
   List<PipeReader> pipes = List.of();
   @Nullable StopRequest stop;
 
-  /** How the first process ended; other processes and output may still be left. */
+  /** How the main process ended; other processes and output may still be left. */
   @Nullable Outcome outcome;
 
   long endedMs;
 
-  /** Null unless other processes have outlived a first process that exited by itself. */
+  /** The processes that outlived a main process that exited by itself; otherwise null. */
   private @Nullable Leftovers leftovers;
 
   /** Whether all processes and output are finished, and the end is being journaled. */
@@ -133,7 +133,7 @@ final class SupervisedAttempt {
     return new Message.Status(key, startedMs, outputBytes, ended);
   }
 
-  /** Whether its remaining processes still have time to exit. If not, they must be killed. */
+  /** Whether the attempt's remaining processes still have time to exit before they are killed. */
   boolean mayEndByItself(ProcessKiller killer, long nowNs) {
     if (stop != null) {
       return stop.killAtNs() - nowNs > 0;
@@ -154,7 +154,7 @@ final class SupervisedAttempt {
     }
   }
 
-  /** Writes the closing notices, and returns whether the disk has taken all of the output. */
+  /** Logs killed processes and dropped bytes. Returns false if output still awaits disk space. */
   boolean finishOutput() {
     if (file == null) {
       return true;
@@ -170,10 +170,7 @@ final class SupervisedAttempt {
     return pipes.stream().allMatch(PipeReader::ended);
   }
 
-  /**
-   * Returns the final outcome after all output is written. Missing results turn success into
-   * failure.
-   */
+  /** Returns the final outcome. Missing SQL results turn a success into a failure. */
   Outcome outcomeWith(Outcome ofProcess) {
     boolean lost = pipes.stream().anyMatch(PipeReader::lost);
     if (lost && ofProcess.state() == AttemptState.SUCCEEDED) {
@@ -186,7 +183,7 @@ final class SupervisedAttempt {
         : ofProcess;
   }
 
-  /** The outcome of a process that {@code waitpid} gave this status for. */
+  /** Converts a {@code waitpid} status into an outcome. */
   Outcome outcomeOf(int status) {
     int signal = status & 0x7f;
     int code = signal == 0 ? (status >> 8) & 0xff : -1;

@@ -27,7 +27,6 @@ import org.jspecify.annotations.Nullable;
  * {@code settle} → {@code ended}.
  */
 final class Supervisor {
-  /** The supervisor's dependencies. */
   record Tools(
       PipeReader.Shared pipes,
       Threads threads,
@@ -138,12 +137,12 @@ final class Supervisor {
         new Entry.Intent(key, attempt.family.marker, order.output()), () -> launch(attempt, order));
   }
 
-  /** Forgets an order that has not begun. */
+  /** Drops a start request that is still queued. */
   void withdraw(AttemptKey key) {
     waiting.withdraw(key);
   }
 
-  /** Drops all queued orders when the client disconnects. The next client resends them. */
+  /** Drops all queued start requests when the client disconnects. The next client resends them. */
   void withdrawAll() {
     waiting.withdrawAll();
   }

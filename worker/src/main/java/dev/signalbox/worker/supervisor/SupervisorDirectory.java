@@ -11,8 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The directory of one supervisor, with its journal, lock and log. Versions that cannot stand in
- * for each other have different directories, so that a new supervisor starts beside the old one.
+ * The directory of one supervisor, with its journal, lock and log. Incompatible versions have
+ * different directories, so that a new supervisor can start beside the old one.
  */
 public final class SupervisorDirectory {
   /** The message for an attempt that was lost in a reboot or a directory copy. */
@@ -21,7 +21,6 @@ public final class SupervisorDirectory {
           "the machine was rebooted, or the data directory was copied, while the attempt"
               + " was running");
 
-  /** The socket that a supervisor listens at. */
   public static final String SOCKET = "keeper.sock";
 
   static final String JOURNAL = "journal";
@@ -29,8 +28,8 @@ public final class SupervisorDirectory {
   private static final String PREFIX = "keeper-";
 
   /**
-   * Versions from this one on share a directory. Raising it has a cost in a cluster: a server does
-   * not renew the lease of another directory's supervisor for containers, so that one removes them.
+   * Supervisor versions from this one on share a directory. Raising it kills running containers in
+   * a cluster's upgrade: the old supervisor's lease is not renewed for them, so it removes them.
    */
   private static final int FIRST_COMPATIBLE_VERSION = 4;
 

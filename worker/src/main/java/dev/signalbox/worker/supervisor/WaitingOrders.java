@@ -10,9 +10,9 @@ import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 
 /**
- * Queues orders while the supervisor is at its descriptor limit. Orders for reusable processes also
- * wait briefly when one process per CPU is busy: one usually becomes free before a new one could
- * start, and a start would slow them down.
+ * Queues start requests while the supervisor is at its descriptor limit. Requests for reusable
+ * processes also wait briefly when one process per CPU is busy: one usually becomes free before a
+ * new one could start, and a start would slow the others down.
  */
 final class WaitingOrders {
   static final int AT_ONCE = Runtime.getRuntime().availableProcessors();
@@ -23,7 +23,7 @@ final class WaitingOrders {
   private static final long STANDSTILL_MS = 300;
 
   /**
-   * After this wait an order gets a new process anyway, because the existing ones cannot keep up.
+   * After this wait a request gets a new process anyway, since the existing ones cannot keep up.
    */
   private static final long WAIT_MS = 1_000;
 
@@ -47,8 +47,8 @@ final class WaitingOrders {
 
   /**
    * Creates the queue.
-   * @param free tests whether an idle process can take the order
-   * @param begin called to start an order
+   * @param free tests whether an idle process can take a start request
+   * @param begin starts the requested attempt
    */
   WaitingOrders(
       Timers timers, Room room, Predicate<Order> free, BiConsumer<AttemptKey, Order> begin) {
@@ -58,7 +58,7 @@ final class WaitingOrders {
     this.begin = begin;
   }
 
-  /** Starts or queues an order. Ignores one that is already queued. */
+  /** Starts or queues an attempt. Ignores one that is already queued. */
   void take(AttemptKey key, Order order) {
     if (waiting.containsKey(key)) {
       return;
@@ -102,9 +102,7 @@ final class WaitingOrders {
     }
   }
 
-  /**
-   * Starts the next eligible order after an attempt ends, which may have freed a reusable process.
-   */
+  /** Called when an attempt ends. Starts the next queued attempt that can now run. */
   void over(boolean serial) {
     if (serial) {
       serving--;
@@ -116,7 +114,6 @@ final class WaitingOrders {
         .ifPresent(next -> begin(next.getKey()));
   }
 
-  /** Removes an order if it is still queued. */
   void withdraw(AttemptKey key) {
     waiting.remove(key);
   }
@@ -125,9 +122,7 @@ final class WaitingOrders {
     waiting.clear();
   }
 
-  /**
-   * Releases all orders regardless of capacity. The caller ends them without starting a process.
-   */
+  /** Dequeues all attempts regardless of capacity, so that the caller can end them unstarted. */
   void beginAll() {
     Map<AttemptKey, Waiting> all = new LinkedHashMap<>(waiting);
     waiting.clear();

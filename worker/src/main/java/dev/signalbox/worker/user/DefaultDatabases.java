@@ -37,12 +37,13 @@ public final class DefaultDatabases {
   private static final int WAIT_MINUTES_MAX = 60;
 
   /**
-   * The SQL process opens its output by path, which works only for a pipe of its own user. Frames
-   * report success; the exit code of 1 keeps a broken pipe from hiding the process's message.
+   * "cat" gives the SQL process a pipe of its own user, which it can open by path. Success is read
+   * from the output; "exit 1" makes {@link Subprocess} return stderr instead of a broken pipe
+   * error.
    */
   private static final String RUN = "umask 077; \"$@\" | cat; exit 1";
 
-  /** A directory that cannot be entered is listed, so that reading its database fails. */
+  /** Lists directories with a database. Includes inaccessible ones, so that they cause an error. */
   private static final String LIST =
       """
       why=$(ls -- "$1/." 2>&1 >/dev/null) || case $why in
@@ -70,7 +71,7 @@ public final class DefaultDatabases {
     this.shared = shared;
   }
 
-  /** The directory that has one directory for each namespace of the user. */
+  /** The directory with this OS user's databases, one subdirectory per namespace. */
   public static Path home(OsUser user) {
     return Path.of(user.home(), ".signalbox", "databases");
   }
@@ -125,17 +126,17 @@ public final class DefaultDatabases {
     }
   }
 
-  /** Reads all tables of a file of this process's user, and describes them. */
+  /** Verifies a database file by reading all tables. Returns text such as "2 tables, 10 rows". */
   public String check(Path file) throws IOException {
     return run(asSelf("check", file), Subprocess.Input.NONE, (_, _) -> {});
   }
 
-  /** Replaces the server's own database by one in frames, and describes the result. */
+  /** Replaces the server's database from a stream. Returns its table and row counts as text. */
   public String replaceShared(Subprocess.Input frames) throws IOException {
     return run(asSelf("replace", shared), frames, (_, _) -> {});
   }
 
-  /** Replaces a namespace's database with one in frames, and describes the result. */
+  /** Replaces a namespace's database from a stream. Returns its table and row counts as text. */
   public String replace(String namespace, String owner, Subprocess.Input frames)
       throws IOException {
     Lock lock = lock(namespace);
@@ -148,9 +149,7 @@ public final class DefaultDatabases {
     }
   }
 
-  /**
-   * Deletes a pending database durably, or after a power failure it could overwrite later changes.
-   */
+  /** Durably deletes a restored copy, so that it cannot reappear and overwrite later changes. */
   public void discardPending(String namespace) throws IOException {
     Path file = pending(namespace);
     if (Files.deleteIfExists(file)) {
@@ -161,7 +160,7 @@ public final class DefaultDatabases {
     }
   }
 
-  /** Moves the namespace's restored database to its home, if one is pending. Blocks. */
+  /** Moves the namespace's restored database, if any, to its OS user's home. Blocks. */
   public void installPending(String namespace, String owner) throws IOException {
     Path file = pending(namespace);
     if (!Files.exists(file)) {

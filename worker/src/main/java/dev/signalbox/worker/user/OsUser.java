@@ -73,7 +73,7 @@ public record OsUser(String name, long uid, long gid, String groups, String home
     return this;
   }
 
-  /** Fails unless an inherited supervisor can start and kill processes of this user. */
+  /** Fails unless an already running supervisor can start and kill processes of this user. */
   public void requireSwitch(ProcessHandle supervisor) throws IOException {
     if (!canSwitch(supervisor)) {
       throw problem(

@@ -46,7 +46,6 @@ public record Subprocess(List<String> argv, Duration timeout) {
     }
   }
 
-  /** Runs the tool without input. */
   public Result run() throws IOException {
     var bytes = new ByteArrayOutputStream();
     Result result = run(Input.NONE, from -> bytes.writeBytes(from.readNBytes(OUTPUT_BYTES_MAX)));
@@ -64,7 +63,7 @@ public record Subprocess(List<String> argv, Duration timeout) {
       Future<String> error = start(() -> error(process));
       await(start(() -> read(output, process)), endNs);
       int code = await(process.onExit(), endNs).exitValue();
-      // A tool that fails stops reading, and its own message is the better one.
+      // Report a write error only on exit code 0: otherwise the tool's own error explains more.
       String problem = await(unwritten, endNs);
       if (code == 0 && !problem.isEmpty()) {
         throw new IOException(problem);

@@ -11,17 +11,16 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Samples a Parquet or Excel file in a SQL process. A task wrote the input of its parsers, one of
- * which is native code, so the process runs as that task's OS user.
- *
+ * Samples a Parquet or Excel file in a child process. The file is untrusted and one parser is
+ * native code, so the process runs as the OS user of the task that wrote it.
  * @param launcher the {@code signalbox} program
  */
 public record TableSampler(String launcher) {
   private static final Duration TIMEOUT = Duration.ofSeconds(45);
 
   /**
-   * The copy is unlinked at once, so a killed process leaves nothing behind. The SQL process opens
-   * its output by path, which works only for a pipe of its own user.
+   * Saves stdin to an unlinked file, so that a kill leaves nothing behind. The last "cat" gives the
+   * SQL process a pipe of its own user, which it can open by path.
    */
   private static final String SCRIPT =
       """

@@ -15,20 +15,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Records which attempts have a {@link UserDirectory}. After a restart the record says as whom an
- * attempt runs, whatever its policy has become.
+ * Records which attempts have a {@link UserDirectory}, so that a restarted worker knows each
+ * attempt's OS user even if the namespace's policy has changed.
  */
 public final class UserDirectories {
   private static final Logger LOG = LoggerFactory.getLogger(UserDirectories.class);
 
   private final Path records;
 
-  /** Creates the records for one kind of engine. */
   public UserDirectories(Path worker, String kind) {
     records = worker.toAbsolutePath().resolve(kind + "-users");
   }
 
-  /** Creates the attempt's directory under a name that nobody can guess. */
+  /** Creates the attempt's directory under an unguessable name. */
   public UserDirectory create(AttemptKey key, OsUser user) throws IOException {
     Path parent = Path.of(System.getenv().getOrDefault("SIGNALBOX_TASK_DIR", "/var/tmp"));
     Path path = parent.toAbsolutePath().normalize().resolve("signalbox-task-" + UUID.randomUUID());

@@ -43,7 +43,6 @@ public record UserDirectory(OsUser user, Path path) {
       rm -rf -- "$@"
       """;
 
-  /** What the supervisor starts. */
   public record Invocation(List<String> argv, Map<String, String> env) {}
 
   public Path workdir() {
@@ -115,13 +114,13 @@ public record UserDirectory(OsUser user, Path path) {
             .collect(Collectors.joining("\n", "", "\n"))
             .getBytes(StandardCharsets.UTF_8);
     Subprocess.Result result = user.shell(TRANSFER, PACK, directory).run(in -> in.write(lines), to);
-    // With 1, tar reports that something changed meanwhile, as is usual in a shared directory.
+    // tar exits with 1 if a file changed while being read, as is usual in a shared directory.
     if (result.code() != 1) {
       check(result);
     }
   }
 
-  /** The start of the task's outputs; empty if it wrote none. */
+  /** Reads up to {@code bytesMax} bytes of the task outputs file; empty if it is missing. */
   public byte[] readValues(int bytesMax) throws IOException {
     String script = "[ ! -f \"$1\" ] || head -c \"$2\" -- \"$1\"";
     String count = Integer.toString(bytesMax);

@@ -155,7 +155,7 @@ class WorkspaceTest {
     };
   }
 
-  /** The reference is one directory, in which the upstream tasks have run one after the other. */
+  /** The expected files come from running the upstream tasks in order in one directory. */
   @Test
   @Tag("slow")
   @Tag("exhaustive")

@@ -29,7 +29,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
-/** Renewals overtake the queue of orders, so each order must keep its own lease. */
+/** Lease renewals can overtake queued starts, so each start must keep its original lease. */
 final class WorkerLeaseTest {
   private final AtomicLong nowNs = new AtomicLong();
   private final Queue<Runnable> queue = new ArrayDeque<>();

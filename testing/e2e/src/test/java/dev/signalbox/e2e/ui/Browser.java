@@ -29,7 +29,7 @@ public final class Browser {
     "Sec-Fetch-Site", "cross-site", "Sec-Fetch-Mode", "navigate", "Sec-Fetch-Dest", "document"
   };
 
-  /** Connects a request to the server behind its address. */
+  /** Sends a request to the test server that its URI refers to. */
   public interface Network {
     public HttpResponse<String> send(URI uri, HttpRequest.Builder request) throws Exception;
   }
@@ -53,7 +53,7 @@ public final class Browser {
     return send(URI.create(url), HttpRequest.newBuilder().headers(NAVIGATION));
   }
 
-  /** Submits the page's form, with its hidden fields and these encoded ones. */
+  /** Submits the page's form, with its hidden fields plus the URL-encoded {@code fields}. */
   public Page submit(Page page, String fields) throws Exception {
     Matcher form = FORM.matcher(page.body());
     assertThat(form.find()).as(page.body()).isTrue();

@@ -128,7 +128,7 @@ public final class Chromium
     return context;
   }
 
-  /** For the rest of this test, a failed request is no problem if its URL contains the text. */
+  /** For the rest of this test, ignores failed requests whose URL contains the text. */
   void expectFailedRequests(String urlPart) {
     expectedFailures.add(urlPart);
   }

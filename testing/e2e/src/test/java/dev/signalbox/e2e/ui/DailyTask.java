@@ -32,7 +32,7 @@ final class DailyTask {
     target.click();
   }
 
-  /** One click opens the list, and one chooses. */
+  /** Selects an option, which counts as two clicks: opening the list, and choosing. */
   void select(Locator list, String option) {
     count(2);
     list.selectOption(option);

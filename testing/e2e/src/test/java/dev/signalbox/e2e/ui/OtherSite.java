@@ -76,7 +76,7 @@ final class OtherSite implements AutoCloseable {
     exchange.close();
   }
 
-  /** The user's click makes the way back a cross-site navigation, as with a real provider. */
+  /** Shows a link back, so that the return is a cross-site navigation as with a real provider. */
   private String authorize(String query) throws IOException {
     Map<String, List<String>> request = URLUtils.parseParameters(query);
     JWTClaimsSet claims =

@@ -45,7 +45,7 @@ final class SubPathTest {
             dir.toString());
     assertThat(made.exitCode()).as(made.output()).isZero();
     client = SecuredServer.httpClient(dir.resolve("jobs.crt"));
-    // Without public-url, only the Host header tells the server that the origin is its own.
+    // Without public-url, the server's same-origin check relies on the Host header.
     server = SecuredServer.spawn(dir.resolve("a"), "--tls.required=false");
     Files.copy(server.caFile, dir.resolve("signalbox-ca.pem"));
   }

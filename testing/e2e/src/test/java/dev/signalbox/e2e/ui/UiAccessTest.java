@@ -93,7 +93,7 @@ final class UiAccessTest {
     }
   }
 
-  /** An admin's call. The JSON has single quotes. */
+  /** Calls the REST API as an admin. Single quotes in the JSON become double quotes. */
   private String rest(String method, String path, String json) throws Exception {
     var response = server.http(server.admin, method, "/v1/" + path, json.replace('\'', '"'));
     assertThat(response.statusCode()).as(response.body()).isEqualTo(200);

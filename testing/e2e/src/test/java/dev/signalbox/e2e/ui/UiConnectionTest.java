@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class UiConnectionTest {
   @RegisterExtension static final Chromium CHROMIUM = new Chromium();
 
-  /** Headless tabs are always visible. */
+  /** Fakes {@code document.hidden}, because headless tabs are always visible. */
   private static final String SET_HIDDEN =
       """
       (hidden) => {

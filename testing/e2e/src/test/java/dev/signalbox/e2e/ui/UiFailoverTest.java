@@ -40,7 +40,7 @@ final class UiFailoverTest {
   @RegisterExtension static final Chromium CHROMIUM = new Chromium();
   private static final int LINES = 40;
 
-  /** Half of the lines come before the kill, and half during the election. */
+  /** Prints half of its lines before the test kills a server, and half during the election. */
   private static final String JOB =
       """
       namespace: etl
@@ -127,7 +127,7 @@ final class UiFailoverTest {
     Ui.assertSound(CHROMIUM, page);
   }
 
-  /** Without a proxy, a page can only link to the other servers. */
+  /** Checks that without a proxy, a page whose server has died links to another server. */
   private static void continuesOnAnotherServer(String token, TestServer own, TestServer other)
       throws Exception {
     CHROMIUM.expectFailedRequests(own.httpAddress());
@@ -145,7 +145,7 @@ final class UiFailoverTest {
     expect(role(page, AriaRole.LINK, "etl/nightly")).isVisible();
   }
 
-  /** The first server gets all requests while it lives, so it has the page's stream. */
+  /** Starts nginx, which sends all requests and streams to {@code first} while it is up. */
   private Process startNginx(int port, SecuredServer first, List<TestServer> servers)
       throws Exception {
     Shell.run(

@@ -30,7 +30,6 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The log viewer of the web UI. */
 @Tag("slow")
 @Tag("browser")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -183,7 +182,7 @@ class UiLogTest {
   }
 
   @Test
-  void aFloodCanBeLeftWithTheWheel() throws Exception {
+  void scrollingUpStopsFollowingAFastGrowingLog() throws Exception {
     String run = submit("while test -e " + temp + "; do seq -f 'line %g' 400; sleep 0.05; done");
     Page page = openLog(run);
     expect(log(page)).containsText("line 400");

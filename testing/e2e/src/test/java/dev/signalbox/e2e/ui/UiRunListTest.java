@@ -34,7 +34,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The overview, the run list and its bulk actions. Each test has its own job names. */
+/** Tests the overview, the run list and bulk actions. Each test uses its own job names. */
 @Tag("slow")
 @Tag("browser")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

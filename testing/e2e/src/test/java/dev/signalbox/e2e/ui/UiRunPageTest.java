@@ -60,7 +60,7 @@ class UiRunPageTest {
     return role(page, AriaRole.GROUP, "Tasks and their dependencies");
   }
 
-  /** A node's name is its task and state, such as {@code load: Failed}. */
+  /** Finds a graph node by its task and state, such as {@code load: Failed}. */
   private static Locator node(Page page, String name) {
     return graph(page)
         .getByRole(AriaRole.LINK, new Locator.GetByRoleOptions().setName(name).setExact(true));

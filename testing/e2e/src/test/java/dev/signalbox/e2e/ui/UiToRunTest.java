@@ -14,8 +14,9 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * TO RUN on the SQL page. It is not in the docker suite, which runs beside pods whose network
- * interfaces make Chromium abort its requests. The Docker daemon has its own network namespace.
+ * Tests the {@code TO RUN} SQL clause in the web UI. It is outside the docker suite, where the
+ * network interfaces of pods make Chromium abort requests. The Docker daemon here has its own
+ * network namespace.
  */
 @Tag("slow")
 @Tag("browser")

@@ -18,13 +18,16 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.FutureTask;
 
-/** The corpus's four databases. They are read over JDBC, without any code of the product. */
+/** The four databases that the upgrade test's jobs use, read over JDBC without product code. */
 final class CorpusDatabases implements AutoCloseable {
   private static final String TABLES =
       "SELECT concat(table_schema, '.', table_name) FROM information_schema.tables"
           + " WHERE table_schema IN ('main', 'public', 'test', 'other') ORDER BY 1";
 
-  /** The embedded PostgreSQL has no pg_dump. Grants come back through default privileges. */
+  /**
+   * Dumps a table, because the embedded PostgreSQL has no pg_dump. Grants are omitted, since
+   * default privileges restore them.
+   */
   private static final String POSTGRES_DUMP =
       """
       SELECT 'CREATE TABLE {t} (' || string_agg(part, ', ' ORDER BY place) || ')' FROM (

@@ -16,9 +16,12 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Takes the jobs through one day in rounds: each job's next step, then all the work it causes. */
+/**
+ * Simulates one day of the test jobs. Each round performs every job's next scripted step, and waits
+ * for the runs that result.
+ */
 final class CorpusDay {
-  /** Keys with this prefix say how many runs a round starts. They are used only to wait. */
+  /** The prefix of result keys that hold a round's run count, used only to wait for the runs. */
   static final String ROUND = "round ";
 
   private final CorpusServer server;
@@ -26,7 +29,7 @@ final class CorpusDay {
   private final Map<String, String> recorded;
   private final Map<String, String> results = new TreeMap<>();
 
-  /** While a release is being recorded, {@code recorded} is empty. */
+  /** {@code recorded} has the old release's results, or is empty while they are being recorded. */
   CorpusDay(CorpusServer server, List<CorpusJob> jobs, Map<String, String> recorded) {
     this.server = server;
     this.jobs = jobs;

@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** A job file of the corpus. Its {@code x-} keys say what happens to it on each day. */
+/** A job file for upgrade tests. Its {@code x-} keys script the test's actions on each day. */
 record CorpusJob(String text, JsonNode document) {
   static final Path CORPUS = Launcher.root().resolve("testing/compat/corpus");
   static final ObjectMapper YAML = new YAMLMapper();
@@ -69,10 +69,10 @@ record CorpusJob(String text, JsonNode document) {
     return keys;
   }
 
-  /** Normalizes a line of job-keys.txt by removing where a task or parameter is declared. */
+  /** Normalizes a key path, so that it is equal wherever a task or parameter is declared. */
   static String canonical(String key) {
     String inTask = key.replace("[]", "").replace(".wait-for.inputs.*.", ".params.*.");
-    // At the top level, these are the job's own keys.
+    // These task keys keep a prefix, because the job has top-level keys with the same names.
     String prefix =
         inTask.matches(".*\\.(at-most|params|priority|renamed-from|timeout)")
                 && inTask.matches("\\.(tasks\\.\\*|hooks\\.[^.]+|defaults)\\.[^.]+")
@@ -89,7 +89,7 @@ record CorpusJob(String text, JsonNode document) {
       keys.add(canonical(path + " = " + node.asText()));
     }
     for (var field : node.properties()) {
-      // Only the schema knows whether a name is a key or the user's choice.
+      // A field name may be a fixed key or a user-chosen name, so add both forms.
       addKeys(path + "." + field.getKey(), field.getValue(), keys);
       addKeys(path + ".*", field.getValue(), keys);
     }

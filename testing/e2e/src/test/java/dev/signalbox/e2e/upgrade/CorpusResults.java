@@ -68,7 +68,7 @@ final class CorpusResults {
       add(ofTask, task.path("state").asText());
       add(ofTask, task.has("reusedFrom") ? "reused" : "");
       add(ofTask, sorted(task.path("values")).replaceAll("\\br\\d+\\b", "RUN"));
-      // A wait logs clock times, and gets a new attempt after a restart.
+      // Skip waiting tasks: they log clock times, and get a new attempt after a restart.
       if (task.path("kind").asText().matches("command|script|sql|python")) {
         int attempts = task.path("attempts").size();
         add(ofTask, attempts > 1 ? attempts + " attempts" : "");
@@ -88,7 +88,7 @@ final class CorpusResults {
     for (JsonNode artifact : server.get(artifacts).path("artifacts")) {
       String task = artifact.path("task").asText();
       String path = artifact.path("path").asText();
-      // A Parquet file has its writer's version, so a later task shows its types and rows.
+      // Parquet bytes include the writer's version, so a later task prints the content instead.
       add(
           key + " file " + task + "/" + path,
           path.endsWith(".parquet")
@@ -106,7 +106,7 @@ final class CorpusResults {
       for (JsonNode item : page.path("responses")) {
         if (item.has("row") || item.at("/log/stream").asText().equals("STDOUT")) {
           String line = item.at("/log/text").asText(item.at("/row/values").toString());
-          // Where a line is split depends on timing.
+          // Rejoin partial lines, because the split points depend on timing.
           String end = item.at("/log/partial").asBoolean() ? "" : "\n";
           output.merge(item.path("task").asText(), line + end, String::concat);
         }

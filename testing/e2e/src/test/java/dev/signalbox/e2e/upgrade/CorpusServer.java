@@ -17,7 +17,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** A server of any release with the corpus's settings, and its REST API. */
+/** A server of any release, configured for {@link JobCorpusTest}, with a REST client. */
 final class CorpusServer implements AutoCloseable {
   static final ObjectMapper JSON = new ObjectMapper();
   static final String SECRET = "not-so-secret-webhook";

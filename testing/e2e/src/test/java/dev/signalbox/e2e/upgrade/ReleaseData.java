@@ -108,7 +108,7 @@ record ReleaseData(Path directory) {
     }
   }
 
-  /** Later releases may add fields, but no list element, and they change no value. */
+  /** Asserts that {@code actual} equals {@code recorded}, except for added object fields. */
   static void assertContains(String where, Value actual, Value recorded) {
     if (actual.equals(recorded)) {
       return;

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The data directory of every release opens whole. See testing/compat/README.md. */
+/** This build reads all data that each release has stored. See testing/compat/README.md. */
 @Tag("slow")
 class ReleaseDataTest {
   private static final Path FIRST = Launcher.root().resolve("testing/compat/0.1.0/data.tar.gz");
@@ -179,7 +179,7 @@ class ReleaseDataTest {
     }
   }
 
-  /** Filters by cause, which earlier releases stored only inside each serialized run. */
+  /** Filters by what started a run, which old releases stored only inside the serialized run. */
   private static void assertCountsAgreeWithList(TestServer server) {
     ListRequest request = ListRequest.newBuilder().addCauses("manual").setPageSize(1_000).build();
     List<String> states =
@@ -230,7 +230,7 @@ class ReleaseDataTest {
   void aReplayByTheWrongRulesStopsUntilAnOperatorAcceptsIt(@TempDir Path temp) throws Exception {
     ReleaseData data = ReleaseData.unpack(FIRST, temp);
     List<Path> before = snapshots(data);
-    // With this file, the directory looks like one of the second release.
+    // This file makes the data look like the second release's, so replay uses the wrong rules.
     Files.writeString(data.data().resolve("member"), "n1\n");
     assertThatThrownBy(data::spawn)
         .hasMessageContainingAll("SB-UPGRADE-500", "in the history, but", "accept-replay");

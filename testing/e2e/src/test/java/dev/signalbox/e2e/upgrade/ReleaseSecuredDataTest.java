@@ -82,7 +82,7 @@ class ReleaseSecuredDataTest {
     try (TestServer server = release.spawn()) {
       assertAnswersAsRecorded(server);
 
-      // The namespace's OS user does not exist here, so no task moves the database to its home.
+      // The namespace's OS user does not exist here, so the database stays where it was restored.
       Map<String, String> login =
           Map.of("SIGNALBOX_SERVER", server.address(), "SIGNALBOX_TOKEN", token("admin"));
       Files.writeString(

@@ -177,7 +177,7 @@ class RollingUpgradeTest {
     return worker;
   }
 
-  /** With {@code crashOne}, the other release has to replay a log tail instead of a snapshot. */
+  /** Restarts the servers on {@code release}. {@code crashOne} kills one, to force a log replay. */
   private void switchServers(Path release, UpgradeLoad load, boolean crashOne) throws Exception {
     if (crashOne) {
       servers.getFirst().kill();
@@ -190,7 +190,7 @@ class RollingUpgradeTest {
     }
   }
 
-  /** Runs a large query, and returns its token. Column batches require feature level 4. */
+  /** Runs a query large enough for columnar results (feature level 4). Returns its fetch token. */
   private String largeResult() throws Exception {
     String token =
         servers

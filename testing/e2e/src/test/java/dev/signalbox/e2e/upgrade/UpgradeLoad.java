@@ -27,7 +27,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Long tasks, a schedule and a stream of short runs. Each start is noted outside the cluster. */
+/** Load during an upgrade: long tasks, a schedule and short runs. Starts are logged to files. */
 final class UpgradeLoad implements AutoCloseable {
   private static final int LONG_TASKS = 50;
   private static final Set<Status.Code> RETRIED =
@@ -56,7 +56,6 @@ final class UpgradeLoad implements AutoCloseable {
     return "cd " + dir + "; echo $SIGNALBOX_RUN >>started; " + script;
   }
 
-  /** The job file of the schedule. */
   Path schedule() throws IOException {
     return Files.writeString(
         dir.resolve("ticks.yaml"),

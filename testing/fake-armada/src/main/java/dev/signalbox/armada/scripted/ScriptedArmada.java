@@ -50,7 +50,6 @@ public final class ScriptedArmada implements AutoCloseable {
     return start(0);
   }
 
-  /** Starts a fake Armada on the given loopback port. */
   public static ScriptedArmada start(int port) throws IOException {
     ScriptedArmada armada = new ScriptedArmada();
     armada.port = port;
@@ -89,7 +88,6 @@ public final class ScriptedArmada implements AutoCloseable {
     }
   }
 
-  /** Blocks until the server has stopped. */
   public void await() throws InterruptedException {
     Server running = server;
     if (running != null) {
@@ -233,7 +231,6 @@ public final class ScriptedArmada implements AutoCloseable {
     return Long.parseLong(id.split(":", -1)[1]);
   }
 
-  /** Records each call's authorization header. */
   private final class AuthorizationRecorder implements ServerInterceptor {
     private static final Metadata.Key<String> AUTHORIZATION =
         Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);

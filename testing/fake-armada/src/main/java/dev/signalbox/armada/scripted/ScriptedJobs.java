@@ -54,7 +54,7 @@ public final class ScriptedJobs {
     onSubmit = then;
   }
 
-  /** An id as Armada makes them. */
+  /** Returns a new job id in Armada's format. */
   public String newId() {
     return firstIds + "%04d".formatted(next.incrementAndGet());
   }

@@ -32,7 +32,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/** The state machine with one worker and a history. Commands and finished runs are encoded. */
+/** A state machine with one worker. Commands and finished runs pass through their codecs. */
 public final class Cluster {
   public static final WorkerId WORKER = new WorkerId("n1");
 
@@ -82,7 +82,7 @@ public final class Cluster {
     apply(new ClusterCommand.PassTime());
   }
 
-  /** Moves the clock of later commands. */
+  /** Sets the time at which later commands are applied. */
   public void setTime(long timeMs) {
     nowMs = timeMs;
   }

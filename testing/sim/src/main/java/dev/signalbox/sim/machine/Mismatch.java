@@ -1,6 +1,6 @@
 package dev.signalbox.sim.machine;
 
-/** A difference between a recovered run and a clean run, or a violated rule. */
+/** Thrown when a simulation's result differs from the expected one, or breaks a rule. */
 public final class Mismatch extends RuntimeException {
   private static final long serialVersionUID = 1;
 

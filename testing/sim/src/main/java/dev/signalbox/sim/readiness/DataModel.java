@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * A model of the data that tasks have written, and of its sources. Queries search the full history.
  */
 final class DataModel {
-  /** The data of one scheduled time of a producer. */
+  /** Identifies the data that a producer job writes for one scheduled time. */
   record Source(String job, String tick) {}
 
   /**
@@ -61,7 +61,7 @@ final class DataModel {
     }
   }
 
-  /** The last write of each window. */
+  /** Returns the dataset's latest write for each time window. */
   List<Write> current(String dataset) {
     Map<List<Long>, Write> current = new LinkedHashMap<>();
     writes.stream()
@@ -70,7 +70,7 @@ final class DataModel {
     return List.copyOf(current.values());
   }
 
-  /** What a run for this window finds in its inputs. */
+  /** Returns the latest writes to the input datasets that overlap the time window. */
   List<Write> read(List<String> inputs, Span span) {
     return inputs.stream()
         .flatMap(input -> current(input).stream())
@@ -78,7 +78,7 @@ final class DataModel {
         .toList();
   }
 
-  /** Whether each day, or each hour, has been written or is one that no source is scheduled for. */
+  /** Whether the dataset has data for each day or hour of the span that a producer should write. */
   boolean covers(String dataset, Span span) {
     List<Span> written =
         writes.stream()

@@ -68,7 +68,7 @@ record GeneratedJob(
             someOutputs(jobs, random, 1),
             List.of(),
             List.of()));
-    // "after.jobs" compares exact times, so this job has the windows of its producer.
+    // "after.jobs" compares exact times, so this job copies its producer's schedule.
     GeneratedJob first = jobs.getFirst();
     if (first.keys.contains("window")) {
       jobs.add(

@@ -18,7 +18,7 @@ import java.util.TreeMap;
 
 /** Performs the reads and writes of all runs in the {@link DataModel}, and checks them there. */
 final class Observer {
-  /** A run that a trigger has started, with the writes that it has found. */
+  /** A run started by a dataset update: its time window, and the writes that it read. */
   private record Start(Span span, List<DataModel.Write> read) {}
 
   final DataModel model = new DataModel();
@@ -123,8 +123,8 @@ final class Observer {
   }
 
   /**
-   * When no work is left and no failure is open, each write has been read by a run, unless another
-   * input still lacks data around it.
+   * Checks, once all runs have ended and failures are retried, that a run has read each write,
+   * unless another input lacks data for that period.
    */
   @SuppressWarnings("ReferenceEquality") // Equal writes must be distinguished by identity.
   void checkAllRead(GeneratedJob job) {

@@ -56,8 +56,8 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Runs two weeks of a random graph, with a clock change and a holiday. Tasks fail, and a user
- * cancels, retries, corrects and backfills. At the end all failures are retried.
+ * Simulates two weeks of a random job graph, with a DST change and a holiday. Tasks fail, and a
+ * user cancels, retries, rewrites data and backfills. At the end all failures are retried.
  */
 public final class ReadinessSimulation {
   private static final long HOUR_MS = 3_600_000;
@@ -72,7 +72,7 @@ public final class ReadinessSimulation {
   private final Map<RunId, Span> spans = new TreeMap<>();
   private final Observer observer;
 
-  /** An older feature level makes the simulation use that level's rules. */
+  /** Creates a simulation. {@code level} selects which release's rules the state machine uses. */
   public ReadinessSimulation(long seed, FeatureLevel level, Consumer<String> trace) {
     this.random = new Random(new SplittableRandom(seed).nextLong());
     this.cluster = new Cluster(level);
@@ -80,7 +80,7 @@ public final class ReadinessSimulation {
     this.observer = new Observer(cluster, jobs, cases);
   }
 
-  /** Returns the names of the cases that occurred, or throws a {@link Mismatch}. */
+  /** Runs the simulation, and returns the scenarios covered. Throws {@link Mismatch} on a bug. */
   public Set<String> run() {
     cluster.pass(START_MS - cluster.state().clockMs());
     for (GeneratedJob job : GeneratedJob.graph(random)) {
@@ -131,7 +131,7 @@ public final class ReadinessSimulation {
     return !accepted.events().isEmpty();
   }
 
-  /** Does what a leader does, until nothing changes. */
+  /** Applies the commands that a leader issues periodically, until the state stops changing. */
   private void settle() {
     boolean changed = true;
     while (changed) {
@@ -195,7 +195,7 @@ public final class ReadinessSimulation {
     }
   }
 
-  /** The job's last run for each window, if the job has no further run for that window yet. */
+  /** The job's last finished run for each time window, unless another run is live or pending. */
   private List<Run> lastRuns(String job) {
     Map<List<Long>, Run> byDate = new LinkedHashMap<>();
     Stream.concat(cluster.history().stream(), cluster.state().runs().values().stream())
@@ -271,7 +271,7 @@ public final class ReadinessSimulation {
     }
   }
 
-  /** A producer is backfilled for times that it has run, and a consumer for any past time. */
+  /** Backfills a producer for scheduled times that already ran, or a consumer for any past time. */
   private void backfill(GeneratedJob job) {
     State state = cluster.state();
     RegisteredJob own = registered(job.name());
@@ -305,7 +305,7 @@ public final class ReadinessSimulation {
     }
   }
 
-  /** Checks that each deferred wait is still justified when it is re-evaluated. */
+  /** Checks that no job or task is still waiting although its inputs are ready. */
   private void checkNothingIsOverlooked() {
     State state = cluster.state();
     if (!state.level().has(Feature.READINESS)) {

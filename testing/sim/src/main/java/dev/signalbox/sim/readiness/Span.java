@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.stream.LongStream;
 
 /**
- * A window in the model. Windows of whole days are compared by their local dates, and others by
- * their hours. All numbers count from 1970.
+ * A time window of data. Whole-day windows are compared by local dates, and others by hours. Days
+ * and hours count from 1970.
  */
 record Span(long fromHour, long toHour, long fromDay, long toDay) {
   static Span of(Map<String, String> params) {
@@ -41,7 +41,7 @@ record Span(long fromHour, long toHour, long fromDay, long toDay) {
     return LongStream.range(fromHour, toHour);
   }
 
-  /** Equal for windows about the same data. */
+  /** Identifies the window: by its dates if it has whole days, and otherwise by its hours. */
   List<Long> key() {
     return isDays() ? List.of(fromDay, toDay) : List.of(fromHour, toHour);
   }
@@ -52,7 +52,7 @@ record Span(long fromHour, long toHour, long fromDay, long toDay) {
         : (fromHour < other.toHour && other.fromHour < toHour);
   }
 
-  /** Whether a run for this window processes the other, which may reach beyond its end. */
+  /** Whether {@code other} starts within this window, so that this window's run processes it. */
   boolean takes(Span other) {
     return (isDays() && other.isDays()) ? hasDay(other.fromDay) : hasHour(other.fromHour);
   }

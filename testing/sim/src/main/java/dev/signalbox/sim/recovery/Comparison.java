@@ -18,7 +18,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Compares the world after a recovery with the world after a clean run of the final job. */
+/** Compares the data left by a failed and retried run with that of a fault-free run. */
 record Comparison(Execution recovered, Run last, Consumer<String> trace) {
   /** Throws a {@link Mismatch} for the first difference. */
   void check() {

@@ -36,10 +36,10 @@ final class Execution {
   final Cluster cluster;
   final OutsideWorld world = new OutsideWorld();
 
-  /** The tasks ({@link OutsideWorld#cell}) whose appends a user knowingly repeats. */
+  /** The ids of tasks that may append duplicate rows, because a user chose to rerun them. */
   final Set<String> repeatable = new TreeSet<>();
 
-  /** The outputs that tasks reuse instead of running, by {@link OutsideWorld#cell}. */
+  /** The outputs that tasks reuse instead of running, by task id ({@link OutsideWorld#cell}). */
   final Map<String, Values> given = new TreeMap<>();
 
   private final Random random;
@@ -122,8 +122,7 @@ final class Execution {
     if (!stopped && !fails) {
       outcome = perform(run, task, spec);
     } else {
-      // A set-up task never fails after its effect, because an unreported resource cannot be
-      // released.
+      // A task never fails after creating a resource, because an unreported one cannot be released.
       boolean afterEffect =
           random.nextBoolean()
               && spec.env().containsKey("OP")

@@ -32,7 +32,7 @@ final class GeneratedJob {
   private final Random random;
   private final List<String> nested;
 
-  /** The keys of each task, in order. */
+  /** The YAML of each task, by task name, in file order. */
   private final Map<String, String> tasks = new LinkedHashMap<>();
 
   /** The tasks that later blocks may depend on. */
@@ -181,7 +181,7 @@ final class GeneratedJob {
     return program("work", "V: v, P: '${params.p}', IN: '" + inputs + "'");
   }
 
-  /** Exit codes that are part of the job's normal behaviour. */
+  /** Returns random YAML that makes a task optional, or gives an exit code a special meaning. */
   private String outcome() {
     return switch (random.nextInt(10)) {
       case 0 -> ", optional: true, exit-codes: {no-retry: 3}";
@@ -222,7 +222,7 @@ final class GeneratedJob {
                 ", for-each: [a, b], at-most: 1")));
   }
 
-  /** The keys that decide whether a block starts. */
+  /** Returns random YAML that decides whether a task starts: its trigger and maybe an "if". */
   private String entry(List<String> needs, boolean mayBeAlways) {
     return trigger(needs, mayBeAlways) + maybe(7, ", if: \"" + pick(CONDITIONS) + "\"");
   }

@@ -33,8 +33,9 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * Runs a generated job with faults, and retries it in random ways until it counts as repaired. The
- * world must then equal that of a clean run, except for the results that a plan named as changed.
+ * Runs a generated job with faults, and retries it in random ways until the failure is resolved.
+ * The data must then equal that of a fault-free run, except for results that a retry's plan
+ * reported as changed.
  */
 public final class RecoverySimulation {
   private static final int RETRIES_MAX = 14;
@@ -63,7 +64,7 @@ public final class RecoverySimulation {
   private boolean updated;
   private boolean otherParams;
 
-  /** An older feature level makes the simulation use that level's rules. */
+  /** Creates a simulation. {@code level} selects which release's rules the state machine uses. */
   public RecoverySimulation(long seed, FeatureLevel level, Consumer<String> trace) {
     random = new Random(new SplittableRandom(seed).nextLong());
     cluster = new Cluster(level);
@@ -71,7 +72,7 @@ public final class RecoverySimulation {
     this.trace = trace;
   }
 
-  /** Returns the names of the cases that occurred, or throws a {@link Mismatch}. */
+  /** Runs the simulation, and returns the scenarios covered. Throws {@link Mismatch} on a bug. */
   public Set<String> run() {
     cluster.set("x", "x" + random.nextInt(5) % 3);
     cluster.set("items", "a,b");
@@ -106,7 +107,7 @@ public final class RecoverySimulation {
     cluster.register(job.text());
   }
 
-  /** Release 0.4.0 counted the first complete retry as the repair. */
+  /** Returns the run that resolved the failure. In 0.4.0, that was the first complete retry. */
   private Optional<Run> repairer(Run first) {
     if (first.state() == RunState.SUCCEEDED || !cluster.state().level().has(Feature.RECOVERY)) {
       return cluster.history().stream().filter(RecoverySimulation::isComplete).findFirst();
@@ -132,10 +133,7 @@ public final class RecoverySimulation {
             .iterator());
   }
 
-  /**
-   * Retries the teardowns that runs list as unreleased. Every remaining resource must be listed
-   * there.
-   */
+  /** Retries the teardown tasks of leftover resources, which their runs must list as unreleased. */
   private boolean releasesAny(int retry) {
     execution.world.resources.forEach(
         (resource, creator) -> {
@@ -214,7 +212,7 @@ public final class RecoverySimulation {
     return choice == 4 ? Map.of("p", "p" + random.nextInt(3)) : Map.of();
   }
 
-  /** The failed tasks whose work a user can do by hand, because they have no outputs. */
+  /** The failed "clear" tasks. They have no outputs, so a user can do their work by hand. */
   private static List<String> failedClears(Run run) {
     return run.spec().tasks().stream()
         .filter(task -> "clear".equals(task.env().get("OP")))
@@ -307,7 +305,7 @@ public final class RecoverySimulation {
     return run;
   }
 
-  /** Successful work runs again only if a user has asked for it, or after an upstream task has. */
+  /** Checks that a successful task reruns only on request, or after an upstream task has rerun. */
   private void checkAsked(Run run, int task) {
     String cell = OutsideWorld.cell(run, task);
     TaskSpec spec = run.taskSpec(task);

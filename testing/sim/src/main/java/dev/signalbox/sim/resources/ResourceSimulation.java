@@ -63,7 +63,7 @@ public final class ResourceSimulation {
   }
 
   /**
-   * Returns the names of the cases that occurred.
+   * Runs the simulation, and returns the scenarios covered.
    * @throws Mismatch if a rule is broken
    */
   public Set<String> run() {
@@ -211,7 +211,7 @@ public final class ResourceSimulation {
     return random.nextInt(5) == 0 ? task.withRunsOn("worker=" + worker.worker()) : task;
   }
 
-  /** Adds up the live attempts, without the state's indexes. */
+  /** Checks capacities and quotas, summing live attempts instead of trusting cached totals. */
   private void check() {
     Map<String, Resources> used = new TreeMap<>();
     Map<String, Long> gpus = new TreeMap<>();

@@ -109,9 +109,7 @@ public record AttemptNotes(Path directory) {
     Files.move(next, directory.resolve(container), StandardCopyOption.ATOMIC_MOVE);
   }
 
-  /**
-   * Returns empty if the note is missing or unreadable. The container is then looked up by name.
-   */
+  /** Reads a container's recovery data. Empty if missing or unreadable; its name then finds it. */
   public Optional<Note> read(String container) {
     Path file = directory.resolve(container);
     try {
@@ -125,7 +123,7 @@ public record AttemptNotes(Path directory) {
     return Optional.empty();
   }
 
-  /** Older notes end after their third or fourth line. */
+  /** Parses a recovery file. Those of older releases have only three or four lines. */
   private Note parse(List<String> lines) {
     BiFunction<Integer, String, String> line =
         (at, otherwise) -> at < lines.size() ? lines.get(at) : otherwise;
@@ -146,7 +144,7 @@ public record AttemptNotes(Path directory) {
     remove(directory.resolve(container));
   }
 
-  /** Removes the notes of all other containers. */
+  /** Deletes the recovery files of containers that {@code wanted} does not match. */
   public void retain(Predicate<String> wanted) {
     try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
       for (Path file : files) {

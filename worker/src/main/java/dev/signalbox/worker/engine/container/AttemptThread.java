@@ -73,7 +73,8 @@ public final class AttemptThread {
   }
 
   /**
-   * The first request decides the state. Returns false unless this one has a shorter grace period.
+   * Records a stop request; the first one sets the final state. Returns whether this one shortens
+   * the grace period.
    */
   public synchronized boolean requestStop(AttemptState state, long afterMs) {
     if (afterMs >= graceMs) {

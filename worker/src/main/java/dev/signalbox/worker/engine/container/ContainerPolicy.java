@@ -12,7 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 
-/** The rules of a namespace policy for containers that depend on the worker's machine. */
+/** Enforces the container rules of a namespace's policy that need the local users and files. */
 public final class ContainerPolicy {
   private static final int WRITABLE_BY_OTHERS = 0022;
 

@@ -6,7 +6,7 @@ import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.Usage;
 import dev.signalbox.core.text.ByteSizes;
 
-/** The end of a container in which the kernel has killed a process for lack of memory. */
+/** Builds the outcome of a container in which the kernel OOM-killed a process. */
 public final class OutOfMemory {
   private OutOfMemory() {}
 

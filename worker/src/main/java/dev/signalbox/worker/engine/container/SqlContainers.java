@@ -18,25 +18,25 @@ import java.util.Optional;
  * @param outputBytesMax the limit on stored output
  */
 public record SqlContainers(long memoryBytesMax, long outputBytesMax) {
-  /** For separate workers, which run no SQL. */
+  /** For standalone worker processes, which run no SQL. */
   public static final SqlContainers NONE = new SqlContainers(0, 0);
 
   /** The command that starts the SQL process in the Signalbox image. */
   private static final Action PROGRAM = new Action.Command(List.of("signalbox-sql"));
 
-  /** Whether {@link #asCommand} created this order from a SQL task. */
+  /** Whether {@link #asCommand} converted this request from a SQL task. */
   public static boolean isSql(AttemptOrder order) {
     return order.secretFiles().contains(ContainerOrder.VARIABLE);
   }
 
-  /** Converts a SQL order into a command. Returns other orders unchanged. */
+  /** Converts a SQL task into a command. Returns other tasks unchanged. */
   public AttemptOrder asCommand(AttemptOrder order) throws CannotRunException {
     TaskSpec task = order.task();
     if (!(task.action() instanceof Action.Database database)) {
       return order;
     }
     Action.Sql sql = database.sql();
-    // A scheduled run has not yet been validated against its queue's default engine.
+    // Validate here, because a scheduled run was not checked against its queue's default engine.
     Optional<String> problem = Engines.problem(task);
     if (problem.isPresent()) {
       throw new CannotRunException(ErrorCode.SPEC_INVALID, problem.get());

@@ -49,7 +49,7 @@ public final class SqlLog extends LineSink {
     }
   }
 
-  /** Whether the rest is in the spool file. */
+  /** Whether the program has switched from its log to a spool file for the remaining results. */
   @Override
   public boolean isDone() {
     return spooled;
@@ -60,7 +60,7 @@ public final class SqlLog extends LineSink {
     return ended;
   }
 
-  /** Whether all its results are in the output. */
+  /** Whether all of the SQL program's results are in the output file. */
   public boolean isWhole() {
     return ended && !gap && !writer.lostResults();
   }

@@ -52,7 +52,6 @@ final class ContainerAttempt {
       Map<AttemptKey, List<String>> secrets,
       Map<AttemptKey, Workspace> workspaces) {}
 
-  /** The attempt's outcome, and the size of its output. */
   private record End(Outcome outcome, long outputBytes, long endedMs) {
     static End now(Outcome outcome) {
       return new End(outcome, 0, System.currentTimeMillis());
@@ -74,7 +73,7 @@ final class ContainerAttempt {
   /** The container has not started, so a stop only interrupts the thread. */
   private boolean preparing = true;
 
-  /** Empty once the container exists. */
+  /** Creates the container; empty once the container exists. */
   private Optional<ContainerMaker> maker;
 
   private boolean resultsWhole;
@@ -85,7 +84,6 @@ final class ContainerAttempt {
 
   private volatile boolean ended;
 
-  /** A new attempt. */
   ContainerAttempt(Tools tools, ContainerMaker maker) {
     this(tools, maker.order().key(), maker.container(), Note.of(maker.order()), Optional.of(maker));
   }
@@ -122,7 +120,7 @@ final class ContainerAttempt {
     thread.close();
   }
 
-  /** As {@link dev.signalbox.worker.engine.Engine#stop}. */
+  /** Stops the attempt so that it ends in {@code state}, killing it after {@code afterMs}. */
   synchronized void stop(AttemptState state, long afterMs) {
     if (!ended && thread.requestStop(state, afterMs)) {
       if (preparing) {
@@ -137,7 +135,7 @@ final class ContainerAttempt {
     stops.add(thread.stopInBackground(this::stopOnce));
   }
 
-  /** Returns whether the container was running. It has ended when this returns. */
+  /** Stops the container and waits for its end. Returns whether it was running. */
   private boolean stopOnce(long graceSeconds) throws IOException {
     if (ended) {
       return false;

@@ -19,7 +19,7 @@ final class ContainerConfig {
   static final String CLUSTER_LABEL = "dev.signalbox.cluster";
   static final String WORKER_LABEL = "dev.signalbox.worker";
 
-  /** Marks the container of a task with resources. */
+  /** Marks the container of a task that requests resources, such as memory. */
   static final String RESOURCES_LABEL = "dev.signalbox.resources";
 
   /** The script's file name in the container. */

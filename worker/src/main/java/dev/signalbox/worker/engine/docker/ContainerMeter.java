@@ -6,7 +6,7 @@ import java.io.IOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Samples what a container uses. Docker has no figures for one that has ended. */
+/** Samples a running container's memory and CPU use, which Docker discards when it ends. */
 final class ContainerMeter {
   private static final Logger LOG = LoggerFactory.getLogger(ContainerMeter.class);
   private static final long FIRST_MS = 250;

@@ -41,7 +41,6 @@ final class DockerApi {
     this.host = host;
   }
 
-  /** The daemon has rejected a request. */
   static final class RejectedException extends IOException {
     private static final long serialVersionUID = 1;
     private final int status;
@@ -51,7 +50,6 @@ final class DockerApi {
       this.status = status;
     }
 
-    /** Returns the daemon's error message. */
     String errorMessage() {
       return String.valueOf(getMessage());
     }
@@ -65,7 +63,6 @@ final class DockerApi {
     }
   }
 
-  /** A container in a list. */
   record Listed(String name, String worker, boolean running) {}
 
   /** Checks that the daemon responds, and negotiates the API version. */
@@ -81,7 +78,7 @@ final class DockerApi {
     }
   }
 
-  /** Whether it is Podman's Docker-compatible service. */
+  /** Whether the daemon is Podman's Docker-compatible service. */
   boolean isPodman() throws IOException {
     if (version.isEmpty()) {
       ping();
@@ -150,7 +147,7 @@ final class DockerApi {
     }
   }
 
-  /** What a running container uses at this moment. */
+  /** Returns a running container's current resource usage. */
   JsonNode stats(String name) throws IOException {
     String query = "/stats?stream=false&one-shot=true";
     try (HttpExchange exchange = open(request("GET", "/containers/" + name + query))) {

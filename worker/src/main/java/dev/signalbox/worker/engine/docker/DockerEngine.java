@@ -135,7 +135,7 @@ public final class DockerEngine implements Engine {
   @Override
   public void renew(long endNs) {
     if (!lease.renew(endNs)) {
-      // The supervisor removes them too, unless it was down when the lease expired.
+      // The supervisor also removes these containers, unless it was down at the expiry.
       attempts.values().forEach(attempt -> attempt.stop(AttemptState.LOST, 0));
     }
     supervisors.renew(endNs);

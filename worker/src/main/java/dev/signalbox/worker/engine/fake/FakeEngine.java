@@ -25,7 +25,7 @@ public final class FakeEngine implements Engine {
     place.listen(listener);
   }
 
-  /** Appends a frame to a real file, for use with the real output readers. */
+  /** Appends an output record to a real file, for use with the real output readers. */
   public static long appendToFile(Path output, Frame frame) {
     try {
       Files.write(

@@ -26,7 +26,7 @@ public final class FakeProcesses {
   /** Stores the output of attempts. */
   @FunctionalInterface
   public interface Frames {
-    /** Appends a frame and returns the file's new length. */
+    /** Appends an output record and returns the file's new length. */
     long append(Path output, Frame frame);
   }
 

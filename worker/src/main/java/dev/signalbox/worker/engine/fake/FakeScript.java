@@ -21,24 +21,19 @@ import java.util.List;
  * </ul>
  */
 public record FakeScript(List<Step> steps) {
-  /** One line of a script. */
   public sealed interface Step {
-    /** Writes to stdout, or to stderr. */
     record Write(boolean stderr, String text) implements Step {}
 
     /** Writes {@code count} bytes to stdout. */
     record Bytes(int count) implements Step {}
 
-    /** Waits for the given time. */
     record Wait(long ms) implements Step {}
 
     /** Ignores SIGTERM from now on. */
     record Stubborn() implements Step {}
 
-    /** Ends with an exit code. */
     record Exit(int code) implements Step {}
 
-    /** Ends by a signal. */
     record Signal(int number) implements Step {}
 
     /** Ends with a message. */

@@ -42,7 +42,7 @@ public final class ProbeEngine implements Engine {
 
   private static final long IDLE_SECONDS = 60;
 
-  /** Waits take no slot, so only this bounds the memory of their paths, URLs and texts. */
+  /** Limits the total size of all probes' paths, URLs and texts, since their count is unlimited. */
   private static final long CHARS_MAX = 16 * 1024 * 1024;
 
   private final AttemptListener listener;
@@ -83,7 +83,7 @@ public final class ProbeEngine implements Engine {
       Probe probe = new Probe(order.key(), lookFor(wait, order.policy()), log, listener);
       if (probes.putIfAbsent(order.key(), probe) == null) {
         probe.begin();
-        // The state machine ends all other waits.
+        // Other waits, such as approvals, need no polling: the cluster ends them.
         if (wait instanceof Action.Probe target) {
           looks.execute(() -> round(probe, target.everyMs()));
         } else if (wait instanceof Action.Until) {

@@ -33,7 +33,7 @@ final class ProbeLog {
     this.file = file;
     if (Files.exists(file)) {
       ByteReader in = new ByteReader(Files.readAllBytes(file));
-      // The last frame may be incomplete.
+      // The last length-prefixed record may be incomplete.
       while (in.remaining() >= 4) {
         int size = in.i32();
         if (size > in.remaining()) {
@@ -48,7 +48,7 @@ final class ProbeLog {
     }
   }
 
-  /** Returns the total length of the complete frames. */
+  /** Returns the file's length, excluding an incomplete last record. */
   long length() {
     return length;
   }

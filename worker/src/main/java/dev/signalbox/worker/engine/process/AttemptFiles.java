@@ -62,7 +62,7 @@ public final class AttemptFiles implements AttemptPlace {
   }
 
   /**
-   * Whether the file already has this content. A repeated order must repair a file truncated by a
+   * Whether the file already has this content. A repeated start must repair a file truncated by a
    * full disk, but not rewrite one in use: an empty script would appear to succeed.
    */
   private static boolean isWritten(Path file, byte[] bytes) throws IOException {
@@ -83,7 +83,7 @@ public final class AttemptFiles implements AttemptPlace {
     }
   }
 
-  /** The directory for several files, which is in memory after {@link #placeInMemory}. */
+  /** Creates the attempt's directory, and resolves any link from {@link #placeInMemory}. */
   Path realDirectory(AttemptKey key) throws IOException {
     return inMemory(makeDirectory(key)).orElse(path(key));
   }
@@ -128,11 +128,9 @@ public final class AttemptFiles implements AttemptPlace {
     return made;
   }
 
-  /** Removes the attempt's files, if any. */
   public void remove(AttemptKey key) {
-    // Most attempts have few of these files. With NOFOLLOW_LINKS, the JDK would throw internally
-    // for
-    // each missing one. A dangling link stays until retain finds it.
+    // The file is usually missing, which with NOFOLLOW_LINKS costs an exception inside the JDK. A
+    // dangling link therefore stays until retain() removes it.
     if (Files.exists(path(key))) {
       remove(path(key));
     }

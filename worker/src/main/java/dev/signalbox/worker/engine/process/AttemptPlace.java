@@ -9,7 +9,7 @@ import java.util.Optional;
 
 /** Where an attempt's process finds its files. */
 public interface AttemptPlace {
-  /** Writes the attempt's script or request, for its user alone. */
+  /** Writes the attempt's script or request to a file that only its OS user can read. */
   Path write(AttemptKey key, byte[] bytes) throws IOException;
 
   /** Empty if the attempt runs as the worker's user. */

@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Tracks which attempts may have started before a reboot, or in the original of a copied directory.
- * The supervisor's journal is not synced, so it may lack them. They are the attempts up to the
- * highest fence that the first server start afterwards finds.
+ * Tracks which attempts may have started before a reboot, or before the data directory was copied.
+ * The supervisor's unsynced journal may lack them. The first server start afterwards records the
+ * highest fencing token of its attempts, and all up to that token are in doubt.
  */
 public final class Incarnation {
   private final Path file;

@@ -20,10 +20,10 @@ final class Renewals {
   private Consumer<Message> supervisor = _ -> {};
   private volatile int version = Message.VERSION;
 
-  /** Null until the first renewal: the supervisor keeps the deadline of the previous server. */
+  /** The lease deadline. Null until the first renewal, so the previous server's deadline stays. */
   private @Nullable Long endNs;
 
-  /** Must precede all orders, because a new supervisor has no deadline yet. */
+  /** Sends the lease deadline to a newly connected supervisor. Call it before starting attempts. */
   synchronized void connected(int newVersion, Consumer<Message> connection) {
     version = newVersion;
     supervisor = connection;
@@ -51,9 +51,9 @@ final class Renewals {
   }
 
   /**
-   * Sends an order unless its lease is over. The lock keeps the next lease from overtaking it.
-   *
-   * @return false if the lease is over
+   * Sends a start request unless its lease has expired. The lock keeps a new lease from being sent
+   * in between.
+   * @return false if the lease has expired
    */
   synchronized boolean sendUnless(BooleanSupplier leaseIsOver, Runnable sendOrder) {
     if (leaseIsOver.getAsBoolean()) {

@@ -31,8 +31,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An engine whose attempts are local processes under the task supervisor. Subclasses turn an order
- * into a command.
+ * An engine whose attempts are local processes under the task supervisor. Subclasses build each
+ * attempt's command line.
  */
 public abstract class SupervisedEngine implements Engine {
   private static final Logger LOG = LoggerFactory.getLogger(SupervisedEngine.class);
@@ -96,14 +96,13 @@ public abstract class SupervisedEngine implements Engine {
   }
 
   /**
-   * The process to start for an order.
+   * The process to start for an attempt.
    * @param mode the format of its stdout
    * @param argv the program and its arguments
    * @param env required variables, which the task cannot override
    * @param input its stdin; may be empty
    * @param limits the limits that the operating system enforces
-   * @param serial whether the process may be reused, so its environment must not depend on this
-   * order
+   * @param serial whether the process may be reused, so its environment must not be task-specific
    */
   public record Launch(
       Mode mode,
@@ -119,9 +118,8 @@ public abstract class SupervisedEngine implements Engine {
   }
 
   /**
-   * Returns the process to start for an order.
+   * Returns the process to start for an attempt.
    * @param made stores files for the process, which are deleted with the attempt
-   * @param workdir the working directory
    * @throws IOException if the launch cannot be prepared; a message with an error code is reported
    * unchanged
    */
@@ -316,7 +314,7 @@ public abstract class SupervisedEngine implements Engine {
         || config.directory().toFile().getUsableSpace() == 0;
   }
 
-  /** A full disk is no fault of the task: it starts when there is space again. */
+  /** Retries the start until there is disk space, because a full disk must not fail the task. */
   private void beginLater(AttemptOrder order) {
     while (!closed && waiting.contains(order.key())) {
       try {

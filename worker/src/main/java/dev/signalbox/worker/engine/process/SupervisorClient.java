@@ -45,7 +45,7 @@ final class SupervisorClient implements AutoCloseable {
     final AttemptKey key;
     final AttemptListener listener;
 
-    /** The order, kept until the supervisor acknowledges it. */
+    /** The start request, kept until the supervisor acknowledges it. */
     @Nullable Order order;
 
     volatile BooleanSupplier leaseIsOver = () -> false;
@@ -106,7 +106,7 @@ final class SupervisorClient implements AutoCloseable {
   private final CountDownLatch firstListing = new CountDownLatch(1);
   private final Map<AttemptKey, Entry> entries = new ConcurrentHashMap<>();
 
-  /** The supervisor's attempts that no engine has claimed yet. */
+  /** Attempts that the supervisor has reported, but no engine has recovered yet. */
   private final Map<AttemptKey, Status> unclaimed = new HashMap<>();
 
   /** The pending acknowledgements of input, by attempt. */
@@ -143,7 +143,7 @@ final class SupervisorClient implements AutoCloseable {
     thread = Thread.ofPlatform().daemon().name("keeper-client").unstarted(this::run);
   }
 
-  /** As {@link Supervisors#replaceInherited}. */
+  /** Replaces a supervisor that an earlier process started, once it is idle. */
   void replaceInherited() {
     replacesInherited = true;
   }
@@ -153,7 +153,7 @@ final class SupervisorClient implements AutoCloseable {
     thread.start();
   }
 
-  /** To be called by every engine that shares this client, before the first recovers. */
+  /** Registers an engine. All engines must register before any of them calls {@link #recover}. */
   synchronized void register() {
     engines++;
   }
@@ -190,7 +190,7 @@ final class SupervisorClient implements AutoCloseable {
     return unheard;
   }
 
-  /** As {@link Supervisors#requireSwitch}. */
+  /** Fails if a supervisor left by an earlier process lacks the privileges to become this user. */
   synchronized void requireSwitch(OsUser user) throws IOException {
     if (inherited != null && inherited.isAlive()) {
       user.requireSwitch(inherited);
@@ -244,7 +244,7 @@ final class SupervisorClient implements AutoCloseable {
     send(stop);
   }
 
-  /** As {@link dev.signalbox.worker.engine.Engine#input}. */
+  /** Sends a chunk of stdin to the attempt. Completes when the supervisor acknowledges it. */
   CompletionStage<InputTaken> input(AttemptKey key, InputPart part) {
     CompletableFuture<InputTaken> answer =
         inputs.computeIfAbsent(key, asked -> new CompletableFuture<>());
@@ -259,7 +259,7 @@ final class SupervisorClient implements AutoCloseable {
     }
   }
 
-  /** As {@link dev.signalbox.worker.engine.Engine#renew}. */
+  /** Extends the worker's lease. The supervisor kills all attempts when it expires. */
   void renew(long endNs) {
     renewals.renew(endNs, () -> entries.values().forEach(this::lose));
   }
@@ -271,7 +271,7 @@ final class SupervisorClient implements AutoCloseable {
     send(stop);
   }
 
-  /** As {@link Supervisors#atLeaseEnd}. */
+  /** Registers a request, such as a container's removal, to send when the lease expires. */
   void atLeaseEnd(Message.AtLeaseEnd word) {
     leaseEndRequests.put(word.key(), word);
     send(word);
@@ -289,8 +289,8 @@ final class SupervisorClient implements AutoCloseable {
   }
 
   /**
-   * Kills an idle inherited supervisor. No order can be in flight, because orders enter {@link
-   * #entries} before they are sent. Later orders go to the next supervisor.
+   * Kills a supervisor left by an earlier process, if idle. No start can be in flight, because
+   * attempts enter {@link #entries} first. Later attempts go to the next supervisor.
    */
   private synchronized void replaceIfIdle() {
     if (inherited != null && isDone()) {
@@ -325,7 +325,7 @@ final class SupervisorClient implements AutoCloseable {
     }
   }
 
-  /** Sends a message if connected. Unsent requests are repeated after the next attempt listing. */
+  /** Sends a message if connected. Unsent requests are repeated after reconnecting. */
   private void send(Message message) {
     send(link, message);
   }
@@ -394,7 +394,7 @@ final class SupervisorClient implements AutoCloseable {
     link = to;
     boolean outdated = takesNewAttempts && welcome.version() < Message.VERSION;
     synchronized (this) {
-      // New orders go to this supervisor, so only earlier ones may need to be resent.
+      // Begin a new listing, to find the earlier start requests that must be resent.
       listing++;
       replacing = false;
       inherited =
@@ -444,7 +444,7 @@ final class SupervisorClient implements AutoCloseable {
     entry.tell(status);
   }
 
-  /** Stops and discards an attempt that no engine has claimed. */
+  /** Stops and discards an attempt that is not assigned to this worker. */
   private void endUnclaimed(Status status) {
     if (status.ended() != null) {
       send(new Message.Forget(status.key()));

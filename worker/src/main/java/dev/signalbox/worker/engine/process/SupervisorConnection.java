@@ -50,7 +50,6 @@ final class SupervisorConnection implements AutoCloseable {
     }
   }
 
-  /** Waits for the next message. */
   Message receive() throws IOException {
     try {
       int length = in.readInt();

@@ -15,9 +15,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connects to the supervisor of a directory; starts one if there is none.
- *
- * @param directory the supervisor's; only its user may enter it
+ * Connects to the supervisor of a directory, and starts one if there is none.
+ * @param directory the supervisor's directory, accessible only to its owner
  * @param command starts a supervisor when the directory is added as the last argument
  */
 record SupervisorStarter(Path directory, List<String> command) {
@@ -26,7 +25,7 @@ record SupervisorStarter(Path directory, List<String> command) {
   /** The JDK's limit, which is one byte below that of Linux. */
   private static final int SOCKET_PATH_BYTES_MAX = 106;
 
-  /** What a JVM and its start script need; a supervisor has no use for the server's secrets. */
+  /** The only environment variables that a supervisor inherits, to keep server secrets from it. */
   private static final Set<String> VARIABLES =
       Set.of(
           "PATH",
@@ -48,12 +47,13 @@ record SupervisorStarter(Path directory, List<String> command) {
     command = List.copyOf(command);
   }
 
-  /** Returns the supervisor's own log file. */
   Path log() {
     return directory.resolve("keeper.log");
   }
 
-  /** The supervisor with this id, if it matches and this process has not started it. */
+  /**
+   * Returns the supervisor with this pid, if another process started it and it is {@code wanted}.
+   */
   Optional<ProcessHandle> inherited(long pid, Predicate<ProcessHandle> wanted) {
     try {
       // In another PID namespace, the id belongs to some other process.

@@ -78,7 +78,7 @@ public final class Supervisors implements AutoCloseable {
     others.forEach(SupervisorClient::register);
   }
 
-  /** As {@link dev.signalbox.worker.engine.Engine#recover}. */
+  /** Reattaches to attempts after a restart. Returns those that never started. */
   Set<AttemptKey> recover(Set<AttemptKey> expected, AttemptListener listener) {
     try {
       incarnation.expect(expected);
@@ -107,7 +107,7 @@ public final class Supervisors implements AutoCloseable {
     return own.pid();
   }
 
-  /** Fails while new attempts go to an inherited supervisor that cannot change to the user. */
+  /** Fails if a supervisor left by an earlier process lacks the privileges to become this user. */
   public void requireSwitch(OsUser user) throws IOException {
     own.requireSwitch(user);
   }
@@ -132,7 +132,7 @@ public final class Supervisors implements AutoCloseable {
     return others.stream().filter(other -> other.has(key)).findFirst().orElse(own);
   }
 
-  /** As {@link dev.signalbox.worker.engine.Engine#renew}. */
+  /** Extends the worker's lease. The supervisors kill all attempts when it expires. */
   public void renew(long endNs) {
     own.renew(endNs);
     others.forEach(other -> other.renew(endNs));

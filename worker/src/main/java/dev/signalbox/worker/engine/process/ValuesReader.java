@@ -50,7 +50,7 @@ public record ValuesReader(
     listener.ended(key, told, outputBytes, endedMs);
   }
 
-  /** Unreadable outputs fail a successful attempt, but do not hide why another one has failed. */
+  /** Unreadable outputs fail a successful attempt. A failed attempt keeps its original error. */
   public static Outcome orFailure(Outcome ended, Outcome withValues) {
     return ended.state() == AttemptState.SUCCEEDED || !withValues.values().isEmpty()
         ? withValues
@@ -119,7 +119,7 @@ public record ValuesReader(
       if (value.text().indexOf('\0') >= 0) {
         return rejected("a string contains a NUL character");
       }
-      // Every viewer can read outputs, and a masked value would mislead the tasks that get it.
+      // Reject secrets: all viewers can read outputs, and masking would corrupt the value.
       if (!masked.equals(line)
           || secrets.stream().anyMatch(secret -> json && isIn(value, secret))) {
         return rejected(
@@ -131,14 +131,14 @@ public record ValuesReader(
       } else if (json || values.containsKey(name)) {
         values = new TreeMap<>(Values.of(values).with(name, value).encoded());
       } else {
-        // A SQL task writes the type as a line of its own, which may come first.
+        // Keep any type recorded for this output: a SQL task may write it on an earlier line.
         values.put(name, text);
       }
     }
     return outcome.with(values);
   }
 
-  /** JSON escapes can hide a secret from the check of the line. */
+  /** Searches decoded JSON fields too, because escapes can hide a secret in the raw text. */
   private static boolean isIn(TypedValue value, String secret) {
     return !Mask.hide(value.text(), List.of(secret)).equals(value.text())
         || JsonArray.fields(value.text()).stream()

@@ -17,14 +17,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * The engine of a throwaway server. It exercises the real server's supervisor, and never runs what
- * was submitted: each attempt is {@code true}, or {@code echo} for the job {@link #ECHO}.
+ * The engine of a temporary server that warms up the JIT. It uses the real supervisor, but each
+ * attempt only runs {@code true}, or {@code echo} for the job {@link #ECHO}.
  */
 public final class WarmUpEngine implements Engine {
   /** The name of the job whose attempts have output. */
   public static final String ECHO = "echo";
 
-  /** No cluster reaches this id, so the supervisor cannot mistake these for real attempts. */
+  /** A run id that no cluster reaches, so that warm-up attempts cannot collide with real ones. */
   private static final RunId RUN = new RunId(Long.MAX_VALUE);
 
   private static final long OUTPUT_BYTES_MAX = 1024 * 1024;

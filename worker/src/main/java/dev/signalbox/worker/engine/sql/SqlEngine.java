@@ -32,9 +32,9 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Runs SQL programs in SQL processes, which read an order from a private file and write frames to
- * stdout. A process is reused, because its start takes longer than most programs. A task with its
- * own limits or variables gets a dedicated process.
+ * Runs SQL programs in child processes, which read a request from a private file and write results
+ * to stdout. A process is reused, because its start takes longer than most programs. A task with
+ * its own limits or variables gets a dedicated process.
  */
 public final class SqlEngine extends SupervisedEngine {
   private static final long MEBIBYTE = 1024 * 1024;
@@ -178,11 +178,11 @@ public final class SqlEngine extends SupervisedEngine {
       Map<String, String> connection)
       throws IOException {
     if (connection.containsKey(CopyOrder.SETTING)) {
-      // Prevents reuse of an idle SQL process from an earlier release, which would ignore the copy.
+      // This variable prevents reuse of an older release's SQL process, which cannot copy tables.
       env.put("SIGNALBOX_SQL_COPIES", "true");
     }
     if (!order.policy().namespace().isEmpty()) {
-      // The supervisor reuses a SQL process only for orders with the same variables.
+      // Processes are reused only with equal variables, so this keeps namespaces apart.
       env.put("SIGNALBOX_SQL_NAMESPACE", order.policy().namespace());
     }
     if (made.userDirectory().isPresent()) {
@@ -197,7 +197,7 @@ public final class SqlEngine extends SupervisedEngine {
     }
   }
 
-  /** Another user cannot open the server's default database, so its namespace has its own. */
+  /** Returns the default database. A namespace with its own OS user cannot open the server's. */
   private Path database(AttemptOrder order, AttemptPlace made) throws IOException {
     if (made.userDirectory().isEmpty()) {
       return child.defaultDatabase();
@@ -225,7 +225,7 @@ public final class SqlEngine extends SupervisedEngine {
     }
   }
 
-  /** The operator's JDBC drivers are in the data directory, which another user cannot read. */
+  /** Copies the JDBC drivers out of the data directory, which other OS users cannot read. */
   private static void copyDrivers(
       UserDirectory directory, Map<String, String> connection, Map<String, String> env)
       throws IOException {

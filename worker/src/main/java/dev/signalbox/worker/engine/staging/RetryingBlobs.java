@@ -9,9 +9,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Repeats calls while a server is unavailable.
- *
- * @param wanted false once nobody needs the result
+ * Retries file transfers while a server is unavailable.
+ * @param wanted false once the result is no longer needed
  * @param waiting receives the reason once retries have reached their longest pause
  */
 record RetryingBlobs(BlobPort port, BooleanSupplier wanted, Consumer<String> waiting)

@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 public final class StagingEngine implements Engine {
   /** Wraps the engines of one worker. */
   public record Factory(Path directory, BlobPort blobs) {
-    /** The kind names the directory of the engine's workspaces. */
+    /** Wraps an engine. {@code kind} is the prefix of its workspace directory's name. */
     public Function<AttemptListener, Engine> around(
         String kind, Function<AttemptListener, Engine> engine) {
       return listener ->
@@ -305,7 +305,7 @@ public final class StagingEngine implements Engine {
 
     /** Not synchronized: the engine may call this with a lock that its start needs. */
     void ended(Outcome outcome, long outputBytes, long endedMs) {
-      // Container engines collect by themselves, while they still have the container.
+      // Container engines collect artifacts themselves, before they remove the container.
       if (workspace.isInContainer()
           || !Collected.appliesTo(outcome)
           || (ofUser == null && !workspace.hasArtifacts(outcome.values().texts()))) {

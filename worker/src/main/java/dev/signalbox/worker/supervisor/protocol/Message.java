@@ -58,7 +58,7 @@ public sealed interface Message {
   /** The tag of the deadline in {@link Renew}. */
   int DEADLINE_TAG = 1;
 
-  /** The message for an attempt whose order arrived after the lease expired. */
+  /** The message for an attempt whose start request arrived after the lease expired. */
   String LEASE_EXPIRED = "the worker's lease expired before the attempt started";
 
   /** The maximum message size, enough for a start with all its arguments and variables. */
@@ -73,10 +73,9 @@ public sealed interface Message {
   /** Asks to start an attempt, once for each key. */
   record Start(AttemptKey key, Order order) implements Message {}
 
-  /** Asks to end an attempt. */
   record Stop(AttemptKey key, AttemptState outcome, long graceMs) implements Message {}
 
-  /** Gives an attempt's process a part of its input. */
+  /** Sends a chunk of stdin to an attempt's process. */
   record Input(AttemptKey key, InputPart part) implements Message {}
 
   /** Acknowledges {@link Input} when there is room for another part, or there never will be. */
@@ -113,7 +112,7 @@ public sealed interface Message {
   /**
    * An attempt's status.
    * @param startedMs wall time; 0 if it has not started
-   * @param outputBytes the length of the complete frames in its output file
+   * @param outputBytes the length of the complete records in its output file
    * @param ended null until it has ended
    */
   record Status(AttemptKey key, long startedMs, long outputBytes, @Nullable Ended ended)
@@ -122,7 +121,6 @@ public sealed interface Message {
   /** A message of a kind that only versions after this one know. */
   record Newer(int kind) implements Message {}
 
-  /** An attempt's end. */
   record Ended(Outcome outcome, long endedMs) {
     /** Appends the resource usage. Only other tagged fields may follow it. */
     public void writeUsage(ByteWriter out) {
@@ -133,18 +131,18 @@ public sealed interface Message {
       }
     }
 
-    /** Reads the rest of the message. */
+    /** Returns a copy with the resource usage from the rest of the message. */
     public Ended withUsage(ByteReader in) {
       Usage usage = new TaggedFields(in).get(USAGE_TAG).map(Usage::read).orElse(Usage.NONE);
       return new Ended(outcome.withUsage(usage), endedMs);
     }
   }
 
-  /** What stdout carries. */
+  /** The format of a process's stdout. */
   enum Mode {
-    /** Bytes: log lines. */
+    /** Plain log text. */
     BYTES,
-    /** Frames, as an output file has them. */
+    /** Length-prefixed records, in the format of output files. */
     FRAMES
   }
 
@@ -156,11 +154,11 @@ public sealed interface Message {
    * @param output the output file
    * @param outputBytesMax the output file's size limit
    * @param input the initial stdin; empty for none
-   * @param serial whether the process is reusable for orders with the same {@code argv} and {@code
-   * env}. After each order it writes a one-byte exit code to its stdin socket.
+   * @param serial whether the process is reusable for attempts with the same {@code argv} and
+   * {@code env}. After each attempt it writes a one-byte exit code to its stdin socket.
    * @param open whether stdin stays open for {@link Input} messages, until one marks the end
    * @param secrets the values to mask in the log
-   * @param logTimes whether log frames get timestamps
+   * @param logTimes whether log records get timestamps
    * @param resources the limits of all its processes together; empty for none
    */
   record Order(

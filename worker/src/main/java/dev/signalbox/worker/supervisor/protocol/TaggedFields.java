@@ -13,7 +13,6 @@ import java.util.Optional;
 public final class TaggedFields {
   private final Map<Integer, ByteReader> byTag = new HashMap<>();
 
-  /** Parses the remaining input as tagged fields. */
   TaggedFields(ByteReader in) {
     while (in.remaining() > 0) {
       int tag = in.count(Integer.MAX_VALUE);
@@ -21,7 +20,6 @@ public final class TaggedFields {
     }
   }
 
-  /** The value of a field, if it is there. */
   Optional<ByteReader> get(int tag) {
     return Optional.ofNullable(byTag.get(tag));
   }

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Creates the orders of a namespace whose policy allows one user and one mount. */
+/** Creates start requests for a namespace whose policy allows one user and one mount. */
 public abstract class RestrictedOrders {
   @TempDir protected Path temp;
 

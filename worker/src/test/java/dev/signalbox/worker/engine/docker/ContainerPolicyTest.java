@@ -76,7 +76,7 @@ class ContainerPolicyTest extends RestrictedOrders {
     assertThat(readsMount(true)).isFalse();
   }
 
-  /** Whether a file that a task output names is taken from the host. */
+  /** Whether the worker looks in a container's bind mount for a file that a task output names. */
   @SuppressWarnings("NullAway") // No files are transferred, so null is safe.
   private boolean readsMount(boolean restricted) {
     var plan = new FilePlan(List.of(), false, List.of(), List.of("file"), SharedDirectory.NONE);

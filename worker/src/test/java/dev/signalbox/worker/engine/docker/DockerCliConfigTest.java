@@ -12,7 +12,6 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The settings of the docker command. */
 final class DockerCliConfigTest {
   /** The SHA-256 of "rootless". */
   private static final String CONTEXT_ID =

@@ -60,7 +60,6 @@ public final class DockerDaemon {
     return "unix://" + root.resolve("docker.sock");
   }
 
-  /** Runs the docker command and returns its output. */
   public String docker(String... arguments) {
     List<String> argv = new ArrayList<>(List.of("docker", "-H", host()));
     argv.addAll(List.of(arguments));

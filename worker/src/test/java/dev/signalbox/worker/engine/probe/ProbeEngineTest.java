@@ -29,7 +29,6 @@ final class ProbeEngineTest extends EngineContract {
   private static final AttemptKey KEY = key(1);
   private static final long OFTEN_MS = 5;
 
-  /** What the web server answers. */
   private record Answer(int status, String body) {}
 
   @Override
@@ -42,7 +41,7 @@ final class ProbeEngineTest extends EngineContract {
     return file("never");
   }
 
-  /** Probes have no processes, so one is gone unless it was started again. */
+  /** A polling attempt has no process, so it is gone unless the engine has started it again. */
   @Override
   protected boolean isGone(AttemptKey key) {
     return recorder.recorded(key).starts == 0;

@@ -12,7 +12,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** With the cgroups that this machine has. testing/cgroup-v2/run runs it on a kernel with v2. */
+/** Tests limits with this machine's cgroups. testing/cgroup-v2/run runs it on a v2 kernel. */
 @Tag("slow")
 @Tag("docker")
 class CgroupLimitsTest extends ResourceLimitsContract {

@@ -18,7 +18,7 @@ final class IncarnationTest {
     return new AttemptKey(new RunId(1), "task", 1, fence);
   }
 
-  /** Simulates a server start with assigned attempts up to this fence. */
+  /** Simulates a server start with assigned attempts up to this fencing token. */
   private Incarnation begin(long fence) throws IOException {
     Incarnation incarnation = new Incarnation(worker);
     incarnation.expect(Set.of(fence(fence)));

@@ -161,7 +161,7 @@ class LeftoverProcessesTest {
     assertThat(recorder.awaitEnd(KEY)).isEqualTo(Outcome.exited(0));
     ProcessHandle shared = ProcessHandle.of(Long.parseLong(stdout().strip())).orElseThrow();
 
-    // An orphan without an owner would be killed before this attempt has ended.
+    // Check that the shared process survives: an ordinary orphan would be killed meanwhile.
     AttemptKey next = new AttemptKey(KEY.run(), "next", 1, 3);
     String check =
         "until [ -e %s ]; do sleep 0.05; done; sleep 0.2; kill -0 %d"

@@ -29,7 +29,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests streaming stdin to running processes. */
 @Timeout(120)
 @Tag("slow")
 final class ProcessInputTest {

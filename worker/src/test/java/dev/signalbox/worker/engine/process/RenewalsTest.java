@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What supervisors of different versions are sent. */
+/** Tests the lease renewals that are sent to supervisors of different versions. */
 final class RenewalsTest {
   private static final Message EXPIRED = new Message.Renew(1, 1);
   private static final Message ENDLESS = new Message.Renew(0, 0);

@@ -27,11 +27,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What holds for real programs under limits, whichever way the supervisor enforces them. */
+/** Tests resource limits on real programs, however the supervisor enforces them. */
 abstract class ResourceLimitsContract {
   private static final long MIB = 1 << 20;
 
-  /** Each of these holds N MiB for two seconds. */
+  /** Each of these commands allocates %d MiB and keeps it for two seconds. */
   private static final String PYTHON =
       "python3 -c 'import time; b = b\"x\" * (%d << 20); time.sleep(2)'";
 
@@ -48,7 +48,7 @@ abstract class ResourceLimitsContract {
   private ProcessEngine engine;
   private int started;
 
-  /** Goes before the supervisor's command. */
+  /** The arguments to prepend to the supervisor's command line. */
   abstract List<String> prefix();
 
   @BeforeEach
@@ -108,7 +108,7 @@ abstract class ResourceLimitsContract {
         language + " is not installed");
     String program = Map.of("python3", PYTHON, "node", NODE).getOrDefault(language, JAVA);
     AttemptKey fits = start(program.formatted(100), Map.of("memory", "300MiB"));
-    // Without the limit it would never end, and the script alone would succeed.
+    // Only the memory limit ends this loop, and the script then still exits with 0.
     AttemptKey exceeds =
         start(
             "while " + "{ " + program.formatted(500) + "; }; do :; done; true",
@@ -157,7 +157,8 @@ abstract class ResourceLimitsContract {
     String[] scores =
         output(
                 start(
-                    // The supervisor has the task's score until it has finished starting it.
+                    // Poll, because the supervisor has the task's OOM score until the spawn is
+                    // complete.
                     """
                     own=$(cat /proc/self/oom_score_adj); echo $own
                     for i in $(seq 200); do

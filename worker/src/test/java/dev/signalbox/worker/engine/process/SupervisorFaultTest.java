@@ -158,7 +158,7 @@ final class SupervisorFaultTest {
     assertThat(sleepers()).containsExactly(3002);
   }
 
-  /** Otherwise a process that detaches at once has no mark, and can outlive its attempt. */
+  /** Without the identifying rlimit, a process that detaches at once could outlive its attempt. */
   @Test
   void aTaskHasItsMarkFromItsFirstInstruction() {
     ProcessEngine engine = open();

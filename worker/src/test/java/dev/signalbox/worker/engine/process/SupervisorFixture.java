@@ -50,7 +50,7 @@ public final class SupervisorFixture {
 
   /** Kills a worker's supervisors with SIGKILL. */
   public static void kill(Path worker) {
-    // List them only once, because an open client starts a replacement.
+    // List the supervisors only once, because an open client starts a replacement.
     List<ProcessHandle> killed = supervisors(worker);
     killed.forEach(ProcessHandle::destroyForcibly);
     killed.forEach(supervisor -> supervisor.onExit().join());

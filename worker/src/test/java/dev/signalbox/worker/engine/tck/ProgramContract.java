@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
  * twice.
  */
 public abstract class ProgramContract extends EngineContract {
-  /** Writes this to stdout and stderr and exits. */
+  /** Returns a task action that writes to stdout and stderr, and exits with the given code. */
   protected abstract Action writes(String out, String err, int exitCode);
 
   /** Whether the engine separates stdout from stderr. */

@@ -30,7 +30,6 @@ public final class Recorder implements AttemptListener {
 
   private static final long WAIT_MS = Boolean.getBoolean(Recorder.LONG) ? 300_000 : 60_000;
 
-  /** The recorded events of one attempt. */
   public static final class Recorded {
     public String waits = "";
     public int starts;
@@ -98,7 +97,6 @@ public final class Recorder implements AttemptListener {
     await(() -> recorded(key).bytes >= bytes);
   }
 
-  /** Waits for the attempt to end, and returns its outcome. */
   public Outcome awaitEnd(AttemptKey key) {
     await(() -> recorded(key).outcome != null);
     assertThat(recorded(key).mistakes).isEmpty();
@@ -125,7 +123,7 @@ public final class Recorder implements AttemptListener {
     return condition.getAsBoolean();
   }
 
-  /** The whole frames of a file. */
+  /** Returns the complete records of an output file. */
   public static List<Frame> frames(Path file) throws IOException {
     List<Frame> frames = new ArrayList<>();
     if (Files.exists(file)) {
