@@ -22,8 +22,8 @@ public final class SessionRules {
   private SessionRules() {}
 
   /**
-   * The groups to store in a session: all that have a role, and some others, which may get one
-   * during the session.
+   * The groups to store in a session: all that have a role, and a limited number of others, in case
+   * they are granted a role during the session.
    */
   public static List<String> groupsToStore(List<String> groups, AuthState state) {
     List<String> valid = groups.stream().filter(GroupBinding::isName).distinct().sorted().toList();

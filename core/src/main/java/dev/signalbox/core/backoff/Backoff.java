@@ -31,7 +31,6 @@ public final class Backoff {
     return (long) Math.ceil(limitMs * (1 + random) / 2);
   }
 
-  /** The delay before the next try. */
   public long nextMs() {
     return delayMs(firstMs, maxMs, isAtMax() ? retries : retries++, random.getAsDouble());
   }

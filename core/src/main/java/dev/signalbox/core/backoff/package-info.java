@@ -1,3 +1,3 @@
-/** Delays between retries of the program's own calls. Must not know any other package. */
+/** Delays between retries of internal calls. Must not know any other package. */
 @org.jspecify.annotations.NullMarked
 package dev.signalbox.core.backoff;

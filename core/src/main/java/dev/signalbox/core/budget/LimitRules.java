@@ -6,7 +6,7 @@ import java.util.function.Predicate;
 
 /** How namespaces share the limits of the state. */
 public class LimitRules {
-  /** A namespace's usage as it counts for {@link StateBudget#exceedsShared}. */
+  /** The usage to pass to {@link StateBudget#exceedsShared} for a namespace. */
   public long ownShare(long used) {
     return used;
   }
@@ -21,18 +21,21 @@ public class LimitRules {
     return FullName.sameNamespace(dataset);
   }
 
-  /** Whether an update shrinks the dataset's history. */
+  /** Whether updating the dataset must also drop old updates to save memory. */
   public boolean trimsHistory(StateBudget budget, String dataset, long clusterBytes, long max) {
     return budget.bytes(FullName.namespace(dataset), StateKind.DATASETS) > max
         || !budget.fits(dataset, 1, StateBudget.Purpose.REQUEST);
   }
 
-  /** The exceeded limit on all notes. They have none besides the budget. */
+  /** The error if run notes exceed a total size limit, which only older feature levels have. */
   public Optional<String> notesProblem(String namespace, long ownBytes, long clusterBytes) {
     return Optional.empty();
   }
 
-  /** The exceeded limit on all task state. It has none besides the budget. */
+  /**
+   * The error if the values that tasks store between runs exceed a cluster-wide limit, which only
+   * older feature levels have.
+   */
   public Optional<String> taskStateProblem(long clusterChars) {
     return Optional.empty();
   }

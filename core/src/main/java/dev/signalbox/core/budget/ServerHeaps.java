@@ -8,8 +8,8 @@ import java.util.SortedMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
- * The state capacity that each server has reported. A server that is down still counts, because it
- * must be able to rejoin. Safe to read from any thread.
+ * How many bytes of replicated state each server can hold. A server that is down still counts,
+ * because it must be able to rejoin. Safe to read from any thread.
  */
 public final class ServerHeaps {
   private final SortedMap<String, Long> bytesByServer = new ConcurrentSkipListMap<>();

@@ -41,11 +41,12 @@ public final class StateBudget {
   }
 
   /**
-   * What the memory is for. Work that has progressed further may exceed the limit by more, so that
-   * a full namespace can still finish its runs and consume its pending updates.
+   * Why memory is requested, with the percentage of the limit that it may reach. Later stages may
+   * exceed the limit by more, so that a full namespace can still finish its runs and consume its
+   * pending dataset updates.
    */
   public enum Purpose {
-    /** A client adds something. */
+    /** A client's request adds an object, such as a job or run. */
     REQUEST(100),
     /** An existing object grows, or a task that will store new state is about to start. */
     GROWTH(104),
@@ -130,7 +131,7 @@ public final class StateBudget {
     return all.totalBytes + limits.map(Limits::overheadBytes).orElse(0L);
   }
 
-  /** The cluster's limit, which is 0 until a server has registered its heap at feature level 5. */
+  /** The cluster's limit; 0 until a server reports its heap size (since feature level 5). */
   public long clusterLimitBytes() {
     return limits.map(Limits::clusterBytes).orElse(0L);
   }
@@ -204,7 +205,7 @@ public final class StateBudget {
                     : why);
   }
 
-  /** A phrase for messages that start with "waits for" or "there is no". */
+  /** Describes the missing budget, as a phrase to follow "waits for" or "there is no". */
   public String room(String namespace) {
     return "room in the state budget of namespace " + namespace + " (" + summary(namespace) + ")";
   }

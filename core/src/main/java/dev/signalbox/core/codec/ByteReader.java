@@ -79,7 +79,6 @@ public final class ByteReader {
     return (value >>> 1) ^ -(value & 1);
   }
 
-  /** A number of {@link ByteWriter#zigzag} that must fit into 32 bits. */
   public int zigzagInt() {
     long value = zigzag();
     if (value != (int) value) {
@@ -177,7 +176,6 @@ public final class ByteReader {
     at += count;
   }
 
-  /** Reads what {@link ByteWriter#list} wrote. */
   public <T> List<T> list(Function<ByteReader, T> reader) {
     List<T> items = new ArrayList<>();
     for (int count = count(remaining()); count > 0; count--) {
@@ -207,7 +205,6 @@ public final class ByteReader {
     }
   }
 
-  /** The bytes do not match the expected format. */
   public static final class MalformedException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

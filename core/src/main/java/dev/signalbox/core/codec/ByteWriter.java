@@ -33,7 +33,7 @@ public final class ByteWriter {
     return bytes;
   }
 
-  /** Notes that a reader of these bytes needs the feature. */
+  /** Records that only a server that supports the feature can decode these bytes. */
   public ByteWriter uses(Feature feature) {
     if (newest == null || !newest.since().has(feature)) {
       newest = feature;

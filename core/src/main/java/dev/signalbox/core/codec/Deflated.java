@@ -12,7 +12,6 @@ public final class Deflated {
 
   private Deflated() {}
 
-  /** Writes the contents of {@code from} to {@code out} as one block. */
   public static void write(ByteWriter from, ByteWriter out) {
     from.newestFeature().ifPresent(out::uses);
     if (from.size() <= PLAIN_BYTES_MAX) {

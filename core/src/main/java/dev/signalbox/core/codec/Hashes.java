@@ -36,7 +36,7 @@ public final class Hashes {
     }
   }
 
-  /** Names the usual provider, because a search would initialize all providers before it. */
+  /** Asks for SunJCE by name, because a search would initialize all providers listed before it. */
   private static Mac newMac() throws GeneralSecurityException {
     try {
       return Mac.getInstance(HMAC, "SunJCE");

@@ -111,7 +111,7 @@ public final class ByName<V> {
     return changed instanceof SortedMap<String, V> sorted ? sorted : new TreeMap<>(changed);
   }
 
-  /** The part where a name belongs, as a copy that may be changed. */
+  /** Returns the sub-map that the name belongs in, copying it before its first change. */
   private static <V> NavigableMap<String, V> own(
       NavigableMap<String, NavigableMap<String, V>> all, String name, Set<String> copied) {
     Map.Entry<String, NavigableMap<String, V>> part = all.floorEntry(name);

@@ -87,7 +87,7 @@ public final class SharedList<E> extends AbstractList<E> implements RandomAccess
     return new SharedList<>(size + 1, levels, changed(from, levels, size, element));
   }
 
-  /** A copy of the node with the element at the index, which may be the one after its last. */
+  /** Copies the node with the element set at the index. An index just past the end appends. */
   private static Object[] changed(Object[] node, int shift, int index, Object element) {
     int slot = index >>> shift & WIDTH - 1;
     Object[] copy = Arrays.copyOf(node, Math.max(node.length, slot + 1));

@@ -83,7 +83,6 @@ public final class TreeMaps {
     }
   }
 
-  /** A copy with each value changed, in the order of the keys. */
   public static <V> Map<String, V> mapValues(Map<String, V> map, UnaryOperator<V> change) {
     Map<String, V> changed = new TreeMap<>(map);
     changed.replaceAll((_, value) -> change.apply(value));

@@ -39,8 +39,9 @@ public final class FirstRelease {
   }
 
   /**
-   * The run as a worker must get it. Level 1 replaced only parameters, so {@code ${vars.x}} has to
-   * stay literal text. Its dollar sign becomes a parameter, because replacement is a single pass.
+   * Escapes references such as {@code ${vars.x}} before the run goes to a worker, because they were
+   * literal text at feature level 1. The dollar sign becomes a parameter reference, which works
+   * because substitution is a single pass.
    */
   public static Run withLiteralReferences(Run run) {
     Submission escaped = map(run.submission(), FirstRelease::escape);

@@ -18,8 +18,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Chooses the rules of a feature level. Each subject lists its rules from level 1 on, and the last
- * entry also applies to all later levels.
+ * Selects the behavior of a feature level. Each list below has one entry per level, starting at 1.
+ * Its last entry also applies to all later levels.
  */
 public record LevelRules(
     RuleSet common,

@@ -86,7 +86,7 @@ final class OldFlow {
       return false;
     }
 
-    /** Tasks are generated first and measured afterwards, which gives another error message. */
+    /** These levels check the size only after generating the tasks, with a different error. */
     @Override
     public long expansionBytesMax() {
       return GENERATED_BYTES_MAX;
@@ -109,7 +109,10 @@ final class OldFlow {
       return outcome;
     }
 
-    /** Skips blocked tasks in passes. The order matters: tokens point into a run's changes. */
+    /**
+     * Skips blocked tasks, pass by pass. The event order must not change, because clients' tokens
+     * store positions in the run's event list.
+     */
     @Override
     public Run afterFailure(Run failed, long nowMs, Function<RunEvent, Run> happen) {
       Run run = failed;

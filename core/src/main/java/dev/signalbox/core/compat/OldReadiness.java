@@ -27,7 +27,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The rules for waiting at older levels. */
+/** How runs wait for their input datasets and jobs at older feature levels. */
 final class OldReadiness {
   private OldReadiness() {}
 
@@ -38,7 +38,7 @@ final class OldReadiness {
       return state.plans().lacks(plan);
     }
 
-    /** A backfill waits for upstream work, and ignores missing data. */
+    /** A backfill waits for upstream runs, but not for missing data. */
     @Override
     public Optional<String> waitOf(
         DatasetView state,
@@ -122,7 +122,10 @@ final class OldReadiness {
                                   && TaskDatasets.produces(run, task).anyMatch(unchanged::contains)));
     }
 
-    /** Marks inboxes as due: a run may have waited for the producer, update or not. */
+    /**
+     * Rechecks the jobs that the task's datasets trigger. They may have waited for the task even if
+     * it updated nothing.
+     */
     @Override
     public void taskEnded(Step<? extends DatasetView> step, Run run, int task) {
       TaskDatasets.produces(run, task).forEach(name -> recheck(step, name));

@@ -13,7 +13,7 @@ import java.math.BigDecimal;
 import java.util.List;
 import java.util.Optional;
 
-/** The rules for values at older levels. */
+/** How parameters, variables and task outputs behave at older feature levels. */
 final class OldValues {
   private OldValues() {}
 

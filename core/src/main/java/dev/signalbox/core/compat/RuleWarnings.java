@@ -23,8 +23,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Finds where release 0.4 would have run a job of {@link JobRules#UNKNOWN} release differently. The
- * warnings follow from the run, so they are not stored. Copies and dbt tasks log their own.
+ * Warns where release 0.4 would have run a job differently, if the job's target release is {@link
+ * JobRules#UNKNOWN}. The warnings are computed from the run, not stored. Copy and dbt tasks log
+ * their own warnings.
  */
 public final class RuleWarnings {
   private static final int WARNINGS_MAX = 10;
@@ -59,7 +60,7 @@ public final class RuleWarnings {
   }
 
   private static Optional<String> difference(Run run, int index) {
-    // Expanding a task drops its loop and its condition.
+    // Prefer the submitted task, because expansion removes its loop and condition.
     List<TaskSpec> submitted = run.submission().spec().tasks();
     TaskSpec task = index < submitted.size() ? submitted.get(index) : run.taskSpec(index);
     List<Attempt> attempts = run.task(index).attempts();
@@ -93,7 +94,10 @@ public final class RuleWarnings {
         : "the condition (" + Bounds.cut(task.when().condition(), 100) + ") was " + !skippedThen;
   }
 
-  /** Empty if the task fails with this resolver, and an empty list if its condition is false. */
+  /**
+   * Evaluates the task's expressions. Returns empty on an error, and an empty list if the task's
+   * condition is false.
+   */
   private static Optional<List<Object>> results(TaskSpec task, Resolver resolver) {
     List<Object> results = new ArrayList<>();
     try {

@@ -10,10 +10,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request to record an update.
- *
- * @param dataset a full name, except in a {@link DatasetReport}
- * @param window null for none or, in a {@link DatasetReport}, for the task's own
+ * A request to record a dataset update.
+ * @param dataset includes the namespace, except in a {@link DatasetReport}
+ * @param window null means no window or, in a {@link DatasetReport}, the task's window
  */
 public record Announcement(
     String dataset, @Nullable DataWindow window, Map<String, String> fields) {

@@ -23,7 +23,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Sends alerts for work that is blocked by a failed run, and lets a user release that work. */
+/** Alerts about runs and tasks that wait for a failed run, and lets a user unblock them. */
 public final class BlockedWaits {
   private BlockedWaits() {}
 
@@ -56,7 +56,7 @@ public final class BlockedWaits {
         .or(() -> blockers.stream().findFirst());
   }
 
-  /** The job's scheduled time that is due and waits. */
+  /** The job's next scheduled time, if it is due but its run cannot start yet. */
   static Optional<Tick> waitingTick(DatasetView state, String job) {
     return state
         .plans()

@@ -3,12 +3,11 @@ package dev.signalbox.core.dataset;
 import java.util.function.Predicate;
 
 /**
- * Why one input is not ready for a window.
- *
- * @param dataset the consumer's input; empty if the input is a job
- * @param job the job whose work is awaited; empty for {@link Kind#NO_DATA}
- * @param run its active or failed run, or 0
- * @param detail describes the window, or the work of a job
+ * Why one input of a job is not ready for a time window.
+ * @param dataset the input dataset; empty if the input is a job
+ * @param job the awaited job; empty if a dataset has no data
+ * @param run that job's active or failed run, or 0
+ * @param detail describes the awaited window or run
  */
 public record Blocker(Kind kind, String dataset, String job, long run, String detail) {
   public enum Kind {

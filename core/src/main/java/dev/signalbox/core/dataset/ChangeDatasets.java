@@ -5,7 +5,6 @@ import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.machine.Command;
 import org.jspecify.annotations.Nullable;
 
-/** The command for each {@link DatasetRequest}. */
 public record ChangeDatasets(DatasetRequest request) implements Command {
   private static final int TAG = 45;
 

@@ -17,11 +17,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The interval of data that an update or a run is about. It is never empty.
- *
- * <p>Two windows of a day or longer are compared by their local dates, and two of some hours by
- * their hours. So daily jobs match although they run at different times. Other pairs are compared
- * exactly.
+ * The non-empty time interval of the data that an update or a run covers.
+ * <p>Two windows of a day or longer are compared by local date, so daily jobs match even if they
+ * run at different times. Two windows between an hour and a day long are compared by hour. Other
+ * pairs are compared exactly.
  */
 public record DataWindow(Tick tick) {
   private static final long HOUR_MS = 3_600_000;
@@ -41,8 +40,8 @@ public record DataWindow(Tick tick) {
                   .thenComparingInt(Tick::toOffset)));
 
   /**
-   * Chooses among windows about the same data: the longest, and of those the one that ends earliest
-   * in its day or hour. Only that one is complete when all of them are.
+   * Ranks the input windows that a run could use: longest first, then the earliest end within the
+   * day or hour. Only the first is sure to be complete once all inputs are.
    */
   static final Comparator<DataWindow> PREFERRED =
       Comparator.comparingLong(
@@ -109,8 +108,7 @@ public record DataWindow(Tick tick) {
   }
 
   /**
-   * A window that a user has given; empty if both texts are.
-   *
+   * Parses a user's window. Returns empty if both arguments are empty.
    * @throws IllegalArgumentException with a message for users
    */
   public static Optional<DataWindow> parse(String start, String end) {
@@ -173,7 +171,7 @@ public record DataWindow(Tick tick) {
         Math.floorDiv(tick.toMs() + local * tick.toOffset(), unitMs));
   }
 
-  /** An update without a window counts for this window if it is made at this time or later. */
+  /** The earliest time at which an update without a window counts as covering this window. */
   long completeMs() {
     return Math.min(
         tick.timeMs(),
@@ -188,7 +186,7 @@ public record DataWindow(Tick tick) {
         || (part.length() < own.length() && own.from() <= part.from() && part.from() < own.to());
   }
 
-  /** Whether both are about the same days, hours or times. */
+  /** Whether both windows are equal at their common precision: days, hours or milliseconds. */
   public boolean matches(DataWindow other) {
     return range(unitMsWith(other)).equals(other.range(unitMsWith(other)));
   }
@@ -207,7 +205,7 @@ public record DataWindow(Tick tick) {
    * stays long enough to count as the same number of days or hours.
    */
   DataWindow between(@Nullable DataWindow previous, @Nullable DataWindow next) {
-    // An earlier start would leave too little for the window before this one.
+    // Start at the same time of day as next, so that a full window still fits before this one.
     Tick own = (previous == null && next != null) ? inPhaseWith(next.startingDay()).tick : tick;
     long fromMs = previous == null ? own.fromMs() : previous.tick.toMs();
     int fromOffset = previous == null ? own.fromOffset() : previous.tick.toOffset();

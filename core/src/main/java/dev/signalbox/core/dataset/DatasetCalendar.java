@@ -30,7 +30,10 @@ public final class DatasetCalendar {
 
   private DatasetCalendar() {}
 
-  /** The latest days up to the newest window that has data or has failed. Empty without windows. */
+  /**
+   * The dataset's status for each recent day, up to the newest window that has data or has failed.
+   * Empty if the dataset has no windows.
+   */
   public static SortedMap<LocalDate, Status> of(DatasetView state, String dataset) {
     Coverage coverage = state.datasets().coverage(dataset);
     List<DataWindow> ends =

@@ -63,7 +63,7 @@ public final class DatasetDecisions {
       Step<? extends DatasetView> step, DatasetRequest.Announce request) {
     DatasetView state = step.state();
     String id = request.requestId();
-    // The key of a submission never starts with this character.
+    // The NUL prefix prevents collisions with the request ids of run submissions.
     String key = "\0" + request.content().dataset() + " " + id;
     ByteWriter body = new ByteWriter(64);
     request.content().write(body);
@@ -153,7 +153,7 @@ public final class DatasetDecisions {
     return updates.stream().map(Announcement::dataset).toList();
   }
 
-  /** Updates the datasets of the task that has started this run without waiting for it. */
+  /** If a task started this run without waiting for it, updates that task's datasets now. */
   public static List<String> produceDelegated(Step<? extends DatasetView> step, Run run) {
     RunDetails.Delegated delegated = RunMetadata.of(run).delegated();
     if (delegated == null

@@ -12,8 +12,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * What an attempt has read and updated, as it reports at run time. The names have no namespace:
- * they get that of the task's job. Only the observations count if the attempt has failed.
+ * The datasets that an attempt reports having read and updated. Names are relative to the job's
+ * namespace. If the attempt failed, only {@code observations} is used.
  */
 public record DatasetReport(
     List<String> reads, List<Announcement> updates, List<Observation> observations) {
@@ -46,7 +46,6 @@ public record DatasetReport(
     return !hasUse() && observations.isEmpty();
   }
 
-  /** Whether the attempt has read or updated any dataset. */
   public boolean hasUse() {
     return !reads.isEmpty() || !updates.isEmpty();
   }

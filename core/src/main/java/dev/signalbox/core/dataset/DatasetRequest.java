@@ -7,7 +7,6 @@ import dev.signalbox.core.level.Feature;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A change of datasets that a caller or the leader asks for. */
 public sealed interface DatasetRequest {
   /**
    * Records an update.
@@ -36,7 +35,7 @@ public sealed interface DatasetRequest {
       implements DatasetRequest {}
 
   /**
-   * Records the leader's progress in computing a job's {@link OffTimes}.
+   * Records the leader's progress in finding the periods that a job's schedule skips.
    * @param afterMs the previous position of the search
    * @param untilMs the new position of the search
    */

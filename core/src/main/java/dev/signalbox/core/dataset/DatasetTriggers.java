@@ -18,15 +18,15 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Starts the runs of jobs with datasets in {@code on}. One command both starts a run and removes
- * its updates from the inbox.
+ * Starts the runs that dataset updates trigger. One command both starts a run and removes its
+ * updates from the job's pending list ({@link Inbox}).
  */
 public final class DatasetTriggers {
   private DatasetTriggers() {}
 
   /**
-   * Starts the job's next run, and returns whether it did. If the cluster has no capacity, the
-   * inbox stays due.
+   * Starts the job's next run, and returns whether it did. If the cluster has no capacity, the job
+   * is checked again later.
    */
   static boolean startNext(Step<? extends DatasetView> step, String name) {
     DatasetView state = step.state();
@@ -48,11 +48,11 @@ public final class DatasetTriggers {
     return true;
   }
 
-  /** Finds the first run that can start, and marks the inbox entries before it as waiting. */
+  /** Finds the first run that can start, and marks earlier pending updates as waiting. */
   private static Optional<Match> nextReady(Step<? extends DatasetView> step, RegisteredJob job) {
     DatasetView state = step.state();
     Inbox inbox = state.datasets().inbox(job.name());
-    // Try the run without a window first: a run for one window would consume its updates.
+    // Check updates without a window first, or a run for a single window would consume them.
     Optional<Match> ready =
         Match.withoutWindow(job, inbox)
             .filter(match -> isReleased(inbox, match) || state.readinessRules().isReady(step, job, match));
@@ -160,7 +160,7 @@ public final class DatasetTriggers {
     return inbox.runs().live().size() >= Math.max(1, job.limits().atMost());
   }
 
-  /** A run of the job in the match's window. Two such runs would write the same data. */
+  /** A live run of the job for the same window. A second run would write the same data. */
   static Optional<Long> liveRunFor(DatasetView state, Inbox inbox, Match match) {
     DataWindow window = match.window();
     return window == null
@@ -181,7 +181,10 @@ public final class DatasetTriggers {
             .or(() -> writerOf(state, inbox.name(), window));
   }
 
-  /** A retry or a manual run that would overwrite the new results with those of older inputs. */
+  /**
+   * A live run of the job, such as a retry or manual run, that is still writing this window. It
+   * could overwrite a new run's results with stale ones.
+   */
   private static Optional<Long> writerOf(DatasetView state, String job, DataWindow window) {
     Holds holds = state.datasets().holds();
     return holds.isEmpty()

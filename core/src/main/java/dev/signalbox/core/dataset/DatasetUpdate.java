@@ -40,7 +40,10 @@ public record DatasetUpdate(Announcement content, long number, long timeMs, Prod
         + Announcement.bytes(content.fields());
   }
 
-  /** An item of {@code run.updates}. Runs store it, so a change needs a feature level. */
+  /**
+   * This update as an item of {@code run.updates}. Runs store it, so changing the format needs a
+   * new feature level.
+   */
   String json() {
     DataWindow window = content.window();
     Map<String, String> texts = new LinkedHashMap<>();

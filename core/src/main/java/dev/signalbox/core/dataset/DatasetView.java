@@ -19,7 +19,7 @@ public interface DatasetView extends ScheduleView, AlertView {
 
   ReadinessRules readinessRules();
 
-  /** The rules for the waits of a job, which may be pinned to release 0.4. */
+  /** The rules for when a job's inputs are ready. A job may be pinned to those of release 0.4. */
   ReadinessRules readinessRules(JobRules job);
 
   /** The tasks whose live attempts wait for the dataset. */
@@ -53,7 +53,7 @@ public interface DatasetView extends ScheduleView, AlertView {
         .flatMap(window -> DatasetTriggers.triggeredRunFor(datasets().inbox(job), window));
   }
 
-  /** Describes what a scheduled time or a time of a backfill waits for. */
+  /** Describes the input that a scheduled or backfill run waits for. */
   default Optional<String> waitOf(
       RegisteredJob job, Tick tick, boolean backfill, Predicate<String> visible, boolean advice) {
     return BlockedWaits.mostUrgent(Readiness.ofTick(this, job, tick, backfill))

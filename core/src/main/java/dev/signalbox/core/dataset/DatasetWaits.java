@@ -20,7 +20,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** The tasks that wait for a dataset. */
 public final class DatasetWaits {
   private DatasetWaits() {}
 
@@ -116,8 +115,8 @@ public final class DatasetWaits {
   }
 
   /**
-   * The failure message for a tick that would otherwise wait forever, because its window starts
-   * before the dataset's first window.
+   * The failure message for a scheduled run that would otherwise wait forever, because its window
+   * starts before the dataset's first window.
    */
   static Optional<String> tooEarly(DatasetView state, String dataset, Tick tick) {
     DataWindow window = DataWindow.of(tick).orElse(null);

@@ -37,7 +37,10 @@ public final class Datasets {
   /** The maximum number of updates retained per dataset. */
   public static final int UPDATES_MAX = 100;
 
-  /** While all updates together exceed this size, updating a dataset shrinks its history. */
+  /**
+   * While a namespace's datasets exceed this size, each update drops older ones. Before feature
+   * level 5, the limit is cluster-wide.
+   */
   private static final long BYTES_MAX = 64L * 1024 * 1024;
 
   private final NavigableMap<String, Dataset> datasets = new ConcurrentSkipListMap<>();
@@ -71,12 +74,12 @@ public final class Datasets {
     return Optional.ofNullable(profiles.get(name));
   }
 
-  /** The names of the profiled datasets that sort after {@code name}. Thread-safe. */
+  /** The names after {@code name} of datasets with reported metadata. Thread-safe. */
   public Stream<String> profilesAfter(String name) {
     return profiles.tailMap(name, false).keySet().stream();
   }
 
-  /** The size of all profiles in the dataset's namespace. */
+  /** The size of all reported dataset metadata in this dataset's namespace. */
   long profileBytes(String name) {
     return profileBytes.getOrDefault(FullName.namespace(name), 0L);
   }
@@ -98,12 +101,11 @@ public final class Datasets {
     return !offTimes.isEmpty();
   }
 
-  /** The {@link OffTimes} that the leader has not finished computing. */
+  /** The jobs' skipped periods, such as weekends, that the leader is still computing. */
   public Stream<OffTimes> incompleteOffTimes() {
     return incompleteOffTimes.stream().flatMap(job -> offTimes(job).stream());
   }
 
-  /** The number of the dataset's last update, or 0. */
   long lastNumber(String name) {
     return get(name).map(dataset -> dataset.last().number()).orElse(0L);
   }
@@ -129,7 +131,7 @@ public final class Datasets {
     return inbox == null ? Inbox.empty(job) : inbox;
   }
 
-  /** The non-empty inboxes. Thread-safe. */
+  /** The dataset trigger state of each job that has any. Thread-safe. */
   public Stream<Inbox> inboxes() {
     return inboxes.values().stream();
   }

@@ -3,7 +3,6 @@ package dev.signalbox.core.dataset;
 import dev.signalbox.core.machine.Event;
 import dev.signalbox.core.machine.Step;
 
-/** A dataset record was stored or removed. */
 public record DatasetsChanged(DatasetRecord record, boolean removed) implements Event {
   public static void store(Step<?> step, DatasetRecord record) {
     step.emit(new DatasetsChanged(record, false));

@@ -11,7 +11,7 @@ import dev.signalbox.core.run.RunMetadata;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Adds an update to the inboxes of the jobs that it triggers, within their limits. */
+/** Queues a dataset update for each job that it triggers, within size limits. */
 final class Deliveries {
   private Deliveries() {}
 
@@ -62,8 +62,8 @@ final class Deliveries {
   }
 
   /**
-   * Whether an update can complete a window without overlapping any of its inbox entries. This
-   * happens if a schedule skips days, or if three inputs have different window lengths.
+   * Whether an update can unblock pending updates whose windows it does not overlap. This happens
+   * if a schedule skips days, or if three inputs have different window lengths.
    */
   private static boolean mayCompleteOthers(DatasetView state, JobDatasets keys) {
     List<String> inputs = keys.trigger().datasets();
@@ -74,7 +74,7 @@ final class Deliveries {
                 .anyMatch(times -> !times.spans().isEmpty()));
   }
 
-  /** The time range of inbox entries to recheck, because the update may complete their inputs. */
+  /** The time range of pending updates to recheck, because this update may unblock their runs. */
   private static DataWindow.Range reach(
       DatasetView state, JobDatasets keys, @Nullable DataWindow window, Coverage before) {
     long marginMs = Wakeups.longestWindowMs(state.datasets(), keys.trigger().datasets());
@@ -89,7 +89,8 @@ final class Deliveries {
   }
 
   private static Inbox add(Step<? extends DatasetView> step, Inbox before, Pending next) {
-    // The producer may be of another namespace, and must not fail for this job's backlog.
+    // If the consumer's budget is full, store less instead of failing the producer, which may be in
+    // another namespace.
     StateBudget budget = step.state().budget();
     boolean hasRoom = budget.fits(before.name(), PendingBudget.ENTRY_BYTES, Purpose.PENDING);
     boolean onlyCounted = !budget.fits(before.name(), PendingBudget.ENTRY_BYTES, Purpose.GROWTH);

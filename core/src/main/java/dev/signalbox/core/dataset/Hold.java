@@ -5,9 +5,8 @@ import dev.signalbox.core.codec.ByteWriter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A run's unfinished work on a dataset, which consumers of that window wait for.
- *
- * @param dataset empty for the work of the whole job, which {@code after.jobs} waits for
+ * A run's unfinished write to a dataset. Consumers of the same window wait for it.
+ * @param dataset empty if this stands for the whole run, which {@code after.jobs} waits for
  * @param triggers whether the run's updates start other jobs
  * @param sinceUpdate the number of the dataset's last update when the run last made progress, or -1
  * @param repaired the windows that have been updated since the run failed
@@ -30,7 +29,7 @@ public record Hold(
     RUNNING,
     /** The run has ended halfway, so the data may be half-written or inconsistent. */
     FAILED,
-    /** The run has ended before it changed anything. This only explains why data is missing. */
+    /** The run ended before it changed anything, so consumers may still use existing data. */
     FAILED_EARLY
   }
 

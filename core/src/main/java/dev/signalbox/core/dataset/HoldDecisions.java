@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Creates, updates and releases {@link Hold}s as a run progresses. */
+/** Tracks a run's unfinished dataset writes ({@link Hold}s), which consumers wait for. */
 public final class HoldDecisions {
   private final Step<? extends DatasetView> step;
   private final DatasetView state;
@@ -29,7 +29,7 @@ public final class HoldDecisions {
     this.outputs = new RunOutputs(state, run);
   }
 
-  /** Adds the holds of a new run, or of a live one when the feature level is raised. */
+  /** Records which datasets a new run will write. Also called for live runs on an upgrade. */
   public void submitted() {
     add(0);
     RunDetails.Delegated delegated = RunMetadata.of(run).delegated();
@@ -43,7 +43,7 @@ public final class HoldDecisions {
     }
   }
 
-  /** Updates the holds after a loop or nested job has added tasks from {@code firstTask} on. */
+  /** Updates the run's unfinished writes after tasks were added from {@code firstTask} on. */
   public void expanded(int firstTask) {
     add(firstTask);
     holds.ofRun(run.id().value()).forEach(hold -> releaseIfDone(hold, firstTask - 1));
@@ -75,7 +75,7 @@ public final class HoldDecisions {
     }
   }
 
-  /** Updates the holds after the run has started or has updated a dataset. */
+  /** Marks the run's unfinished writes as running, after it starts or updates a dataset. */
   public void progressed() {
     for (Hold hold : holds.ofRun(run.id().value())) {
       if (!running(hold).equals(hold)) {
@@ -111,7 +111,7 @@ public final class HoldDecisions {
         || (delegated != null && delegated.datasets().contains(hold.dataset()));
   }
 
-  /** Releases the holds on a dataset that the task announced, unless another task writes it too. */
+  /** Unblocks consumers of a dataset that the task updated, unless another task writes it too. */
   void announced(int task, String dataset) {
     holds.ofRun(run.id().value(), dataset).stream()
         .filter(hold -> !lastsUntilEnd(hold))
@@ -150,7 +150,7 @@ public final class HoldDecisions {
     }
   }
 
-  /** The failed holds that this success clears, even for datasets it skipped by a condition. */
+  /** The failed writes that this successful run clears, even if a condition skipped their tasks. */
   private List<Hold> repairedFailures(Origin origin) {
     DataWindow window =
         state.readinessRules().windowOf(run.submission().effectiveParams()).orElse(null);
@@ -170,7 +170,10 @@ public final class HoldDecisions {
             .toList();
   }
 
-  /** The holds for the same scheduled time. Dependent jobs wait by time, regardless of window. */
+  /**
+   * The job's failures for the same scheduled time, which dependent jobs wait for regardless of the
+   * window.
+   */
   private Stream<Hold> ofSameTick(Origin origin) {
     return run.submission().tickMs().stream()
         .filter(_ -> origin.version() > 0)
@@ -200,7 +203,8 @@ public final class HoldDecisions {
   }
 
   /**
-   * Also true for any triggered or backfilled run: its inputs changed, so its outputs are stale.
+   * Whether the run may have changed a dataset. Always true for a triggered or backfill run: its
+   * inputs changed, so its outputs are stale.
    */
   private boolean hasChangedData() {
     return RunMetadata.of(run).updates() != null
@@ -225,7 +229,10 @@ public final class HoldDecisions {
     return IntStream.range(0, run.tasks().size());
   }
 
-  /** An update repairs the failures in its window. A hold without a window ends at any update. */
+  /**
+   * Clears the failed writes that the update covers. An unfinished write without a window stops
+   * blocking consumers after any update.
+   */
   static void updated(Step<? extends DatasetView> step, DatasetUpdate update) {
     DataWindow updated = update.content().window();
     for (Hold hold : step.state().datasets().holds().begunOn(update.dataset(), updated).toList()) {

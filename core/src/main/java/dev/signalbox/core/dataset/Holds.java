@@ -11,9 +11,9 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** All {@link Hold}s with their indexes. Readers need the state's lock. */
+/** Indexes all runs' unfinished dataset writes. Readers need the state's lock. */
 public final class Holds {
-  /** The maximum number of failed holds per namespace. The oldest are evicted first. */
+  /** The most failed dataset writes recorded per namespace. The oldest are evicted first. */
   static final int FAILED_MAX = 50_000;
 
   private static final Comparator<Hold> BY_RUN =
@@ -41,7 +41,7 @@ public final class Holds {
     return byRun.find(hold).isPresent();
   }
 
-  /** The stored hold with the same run, dataset and window. */
+  /** Looks up by run, dataset and window only. */
   Optional<Hold> find(Hold hold) {
     return byRun.find(hold);
   }
@@ -59,7 +59,10 @@ public final class Holds {
         .toList();
   }
 
-  /** The holds that can block a consumer of the window. Queued runs count only with a window. */
+  /**
+   * The unfinished writes that can block a consumer of the window. Queued runs count only if their
+   * window overlaps it.
+   */
   Stream<Hold> on(String dataset, @Nullable DataWindow window) {
     return Stream.concat(
         begunOn(dataset, window),
@@ -67,8 +70,8 @@ public final class Holds {
   }
 
   /**
-   * The holds of running and failed runs that overlap the window or have no window. A null window
-   * selects all of them.
+   * The unfinished writes of running and failed runs that overlap the window or have no window. A
+   * null window selects all of them.
    */
   Stream<Hold> begunOn(String dataset, @Nullable DataWindow window) {
     WindowIndex<Hold> index = begun.getOrDefault(dataset, NONE);
@@ -81,7 +84,7 @@ public final class Holds {
     return ofWholeJob.getOrDefault(job, NONE).items().stream();
   }
 
-  /** The job's failed holds for the window. Null selects the holds without a window. */
+  /** The job's failed writes for the window. Null selects the writes without a window. */
   List<Hold> failuresOf(String job, @Nullable DataWindow window) {
     WindowIndex<Hold> index = failedByJob.getOrDefault(job, NONE);
     return (window == null
@@ -92,7 +95,7 @@ public final class Holds {
         .toList();
   }
 
-  /** The failed hold to evict if the job's namespace has too many. */
+  /** The oldest failed write, to be evicted if the job's namespace has too many. */
   Optional<Hold> surplus(String job) {
     return Optional.ofNullable(failedByNamespace.get(FullName.namespace(job)))
         .filter(failed -> failed.size() > FAILED_MAX)

@@ -9,9 +9,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of a job's dataset trigger. Immutable.
- * <p>An entry that cannot start its run is set aside until something changes near its window. So
- * the cost of an update does not depend on how many windows are pending.
+ * A job's pending dataset updates, and the runs that updates have triggered. Immutable.
+ * <p>An entry that cannot start its run is not rechecked until something changes near its window.
+ * So the cost of an update does not depend on how many windows are pending.
  * @param name the job's name
  * @param due whether the trigger may be able to start a run
  * @param notice why an update was last ignored or dropped; may be empty
@@ -119,7 +119,6 @@ public record Inbox(
     return entries.all().items().size();
   }
 
-  /** The number of updates in all entries. */
   public long updateCount() {
     return entries.all().items().stream().mapToLong(entry -> entry.pending().count()).sum();
   }
@@ -137,7 +136,7 @@ public record Inbox(
     return entries.all().withoutWindow();
   }
 
-  /** The entries with a window that are not set aside, in the order of arrival. */
+  /** The entries with a window that are not known to be blocked, in arrival order. */
   public Stream<Entry> open() {
     return entries.open().stream();
   }
@@ -146,7 +145,7 @@ public record Inbox(
     return entries.all().overlapping(window);
   }
 
-  /** The entries that the match's run consumes, in arrival order. */
+  /** The entries that the candidate run would consume, in arrival order. */
   public List<Entry> consumedBy(Match match) {
     return Stream.concat(
             withoutWindow(), Stream.ofNullable(match.window()).flatMap(this::overlapping))

@@ -18,9 +18,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * An attempt's outcome after its checks are judged, and what its outputs say about datasets.
- *
- * @param observations those that follow from the outputs of a check task or a copy
+ * An attempt's outcome after its data checks are evaluated.
+ * @param observations the row counts, columns and check results from a check or copy task
  */
 public record Inspection(Outcome outcome, List<Observation> observations) {
   public static Inspection of(TaskSpec task, Outcome reported) {

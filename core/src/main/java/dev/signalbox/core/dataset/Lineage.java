@@ -14,10 +14,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/**
- * The edges that registered jobs declare, together with those that their runs have reported.
- * Immutable.
- */
+/** The immutable graph of jobs and datasets, as declared by jobs and reported by their runs. */
 public record Lineage(JobRegistry jobs, DatasetGraph reported) {
   private static final int NAMES_MAX = 3;
 
@@ -30,7 +27,6 @@ public record Lineage(JobRegistry jobs, DatasetGraph reported) {
         jobs.datasets().ofDataset(dataset).stream(), reported.ofDataset(dataset).stream());
   }
 
-  /** The jobs that have an edge of this kind to the dataset. */
   public List<String> jobsOf(String dataset, DatasetEdge.Kind kind) {
     return ofDataset(dataset)
         .filter(edge -> edge.kind() == kind)
@@ -72,7 +68,7 @@ public record Lineage(JobRegistry jobs, DatasetGraph reported) {
     return producers;
   }
 
-  /** The datasets that the job produces, also in the jobs that it runs. */
+  /** The datasets that the job or its nested jobs produce. */
   Set<String> outputsOf(String job) {
     return outputs(job, this::ofJob);
   }
@@ -97,7 +93,10 @@ public record Lineage(JobRegistry jobs, DatasetGraph reported) {
     return outputs;
   }
 
-  /** Like {@link #sourcesOf}, with the callers of producers, and on paths that avoid one job. */
+  /**
+   * The jobs that produce these datasets, run a producer as a nested job, or transitively trigger
+   * either. The search does not pass through the job {@code avoided}.
+   */
   public Set<String> upstreamOf(List<String> datasets, String avoided) {
     Set<String> upstream = new LinkedHashSet<>();
     Deque<String> open = new ArrayDeque<>(datasets);
@@ -111,7 +110,7 @@ public record Lineage(JobRegistry jobs, DatasetGraph reported) {
     return upstream;
   }
 
-  /** The datasets, and the jobs and datasets upstream of them, as keys that can be compared. */
+  /** These datasets and all jobs and datasets upstream of them. Dataset names get a prefix. */
   Set<String> originsOf(List<String> datasets, String avoided) {
     Set<String> jobNames = upstreamOf(datasets, avoided);
     Set<String> origins = new TreeSet<>(jobNames);
@@ -120,7 +119,7 @@ public record Lineage(JobRegistry jobs, DatasetGraph reported) {
     return origins;
   }
 
-  /** The datasets in the job's {@code on}. */
+  /** The datasets whose updates trigger the job. */
   List<String> triggersOf(String job) {
     return ofJob(job)
         .filter(edge -> edge.kind() == DatasetEdge.Kind.ON)

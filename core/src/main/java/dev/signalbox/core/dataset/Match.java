@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param absent the datasets in {@code need} that have no data for the run
  */
 public record Match(@Nullable DataWindow window, DatasetCondition need, List<String> absent) {
-  /** Leaves room below the limit of one value. */
+  /** Keeps the JSON list of a run's updates safely below the size limit for a value. */
   private static final int JSON_BYTES_MAX = Bounds.VALUE_BYTES_MAX - 4_096;
 
   /** The run that merges all updates without a window, if there are any. */
@@ -35,7 +35,9 @@ public record Match(@Nullable DataWindow window, DatasetCondition need, List<Str
                 trigger.datasets().stream().filter(name -> !updated.contains(name)).toList()));
   }
 
-  /** The run for an entry with a window. Several entries can ask for the same run. */
+  /**
+   * The candidate run for pending updates with a window. Several entries can yield the same run.
+   */
   public static Match of(DatasetView state, RegisteredJob job, Inbox.Entry entry) {
     String updated = entry.pending().dataset();
     DataWindow own = Objects.requireNonNull(entry.pending().window());
@@ -58,8 +60,8 @@ public record Match(@Nullable DataWindow window, DatasetCondition need, List<Str
   }
 
   /**
-   * The longest window of the datasets, so that hourly updates add up to a daily one. It does not
-   * depend on which update came last, and it joins the windows that the job has already run.
+   * Chooses the run's window: the longest among its inputs, so that hourly updates add up to a
+   * daily run. The result is aligned with the job's earlier runs, and independent of update order.
    */
   private static DataWindow contiguous(
       DatasetView state, DatasetCondition need, Pending pending, Inbox inbox) {
@@ -69,7 +71,7 @@ public record Match(@Nullable DataWindow window, DatasetCondition need, List<Str
             .map(name -> name.equals(pending.dataset()) ? own : enclosing(state, name, own))
             .min(DataWindow.PREFERRED)
             .orElse(own);
-    // Aligning can move a short window near either end into the next or the previous run.
+    // After alignment, an update near a boundary may belong to the previous or next window.
     return Stream.of(window, window.neighbor(-1), window.neighbor(1))
         .map(inbox.runs().windows()::align)
         .filter(aligned -> aligned.includes(own))
@@ -96,7 +98,7 @@ public record Match(@Nullable DataWindow window, DatasetCondition need, List<Str
         .orElse(window);
   }
 
-  /** The longest window of the datasets. It depends on which was updated last. */
+  /** The longest window among the inputs. The result depends on which was updated last. */
   private static DataWindow longest(
       Datasets datasets, DatasetCondition need, String updated, DataWindow own) {
     return need.datasets().stream()
@@ -122,7 +124,9 @@ public record Match(@Nullable DataWindow window, DatasetCondition need, List<Str
             && (required().contains(pending.dataset()) || other.includes(window)));
   }
 
-  /** What the job's run records about the updates that it consumes. */
+  /**
+   * Summarizes the consumed updates for the run. The oldest are omitted if the JSON is too large.
+   */
   static RunDetails.Updates updates(String job, List<Pending> consumed) {
     List<DatasetUpdate> updates =
         consumed.stream()

@@ -38,7 +38,7 @@ public record OffTimes(
     return knownMs <= wantedMs;
   }
 
-  /** Extends the search to the window that a run of this job has just updated. */
+  /** Extends the search for skipped periods to the window that this job has just updated. */
   static void updated(Step<? extends DatasetView> step, RegisteredJob job, Dataset dataset) {
     DataWindow window = dataset.last().content().window();
     if (window == null || !canHaveAny(job.schedule())) {
@@ -66,12 +66,15 @@ public record OffTimes(
     DatasetsChanged.store(step, next);
   }
 
-  /** The default window reaches back to the previous scheduled time, so it leaves nothing out. */
+  /**
+   * Whether the schedule can leave gaps. Default windows cannot, because each starts at the
+   * previous scheduled time.
+   */
   private static boolean canHaveAny(Schedule schedule) {
     return !schedule.isNone() && schedule.window().model() != Window.Model.TICKS;
   }
 
-  /** Restarts the search for a changed schedule. */
+  /** Restarts the search for skipped periods after the schedule has changed. */
   void rescheduled(Step<? extends DatasetView> step, Schedule schedule) {
     if (canHaveAny(schedule)) {
       DatasetsChanged.store(step, new OffTimes(name, unitMs, fromMs, fromMs, wantedMs, List.of()));
@@ -80,7 +83,9 @@ public record OffTimes(
     }
   }
 
-  /** Ignores a result that was computed for an earlier version of the job or of the search. */
+  /**
+   * Stores the skipped periods that the leader found, unless the job or search has changed since.
+   */
   static void found(Step<? extends DatasetView> step, DatasetRequest.RecordOffTimes found) {
     DatasetView state = step.state();
     OffTimes old = state.datasets().offTimes(found.job()).orElse(null);
@@ -105,7 +110,7 @@ public record OffTimes(
             all.subList(Math.max(0, all.size() - SPANS_MAX), all.size())));
   }
 
-  /** The first position from this one that at least one of the schedules has a window for. */
+  /** The first time at or after {@code position} that any schedule covers, in {@code unitMs}. */
   static long skip(List<OffTimes> schedules, long position, long unitMs) {
     return schedules.stream().mapToLong(each -> each.skip(position, unitMs)).min().orElse(position);
   }

@@ -6,12 +6,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The merged updates of one dataset and window that a job has not consumed.
- *
- * @param window null if they have none, or the job ignores windows
- * @param updates the latest ones, oldest first. It can be empty: see {@link PendingBudget}
- * @param count includes the unlisted ones
- * @param causes the jobs whose dataset triggers have led to them
- * @param backfill whether all of them are part of a backfill
+ * @param window null if the updates have none, or the job ignores windows
+ * @param updates the latest updates, oldest first; empty if the namespace's budget was full
+ * @param count includes updates that are not in the list
+ * @param causes the upstream jobs whose dataset triggers led to the updates
+ * @param backfill whether all the updates are part of a backfill
  */
 public record Pending(
     String dataset,

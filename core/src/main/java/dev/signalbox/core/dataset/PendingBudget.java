@@ -9,18 +9,18 @@ import java.util.Objects;
 import java.util.TreeMap;
 
 /**
- * Charges pending updates to the namespaces of the jobs that wait for them. An update that several
- * inboxes of a namespace share counts once.
+ * Charges pending updates to the memory budgets of the waiting jobs' namespaces. An update that is
+ * pending for several jobs of a namespace counts once.
  */
 final class PendingBudget {
-  /** The estimated size of an inbox entry, including its window and index entries. */
+  /** The estimated size of a pending entry, including its window and indexes. */
   static final long ENTRY_BYTES = 250 + DatasetSizes.WINDOW_BYTES;
 
   private static final long REFERENCE_BYTES = 8;
 
   private final StateBudget budget;
 
-  /** By namespace, the number of entries that list each update. */
+  /** The reference count of each pending update, per namespace. */
   private final Map<String, Map<DatasetUpdate, Integer>> references = new TreeMap<>();
 
   PendingBudget(StateBudget budget) {

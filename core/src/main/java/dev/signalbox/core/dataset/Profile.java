@@ -25,10 +25,12 @@ public record Profile(String name, Observation schema, List<Entry> history)
 
   private static final int HISTORY_MAX = 50;
 
-  /** The limit per namespace. Above it histories shrink; above twice it no profile is added. */
+  /**
+   * The metadata limit per namespace. Above it, histories are trimmed. Above twice the limit,
+   * metadata for new datasets is dropped.
+   */
   private static final long BYTES_MAX = 16L * 1024 * 1024;
 
-  /** The observation of one attempt. */
   public record Entry(
       long timeMs, long run, String job, @Nullable DataWindow window, Observation observed) {}
 
@@ -41,7 +43,7 @@ public record Profile(String name, Observation schema, List<Entry> history)
     return lastChecked().map(entry -> entry.observed().checks()).orElse(List.of());
   }
 
-  /** The wall time of a source's newest row. */
+  /** The timestamp of the newest row, if dbt reported it for a source table. */
   public Optional<Long> loadedMs() {
     return Optional.of(schema.build().loadedMs()).filter(timeMs -> timeMs >= 0);
   }
@@ -71,7 +73,7 @@ public record Profile(String name, Observation schema, List<Entry> history)
     return schema.bytes() + history.stream().mapToLong(entry -> entry.observed().bytes()).sum();
   }
 
-  /** Stores an attempt's observations, and alerts about failed checks and new warnings. */
+  /** Stores an attempt's dataset metadata, and alerts about failed checks and new warnings. */
   public static void record(
       Step<? extends DatasetView> step, Run run, int task, List<Observation> observations) {
     DatasetView state = step.state();

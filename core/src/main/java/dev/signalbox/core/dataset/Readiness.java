@@ -30,12 +30,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rule for every wait: a window is ready when each input covers it, and no run that will still
- * change an input for that window is active, pending or failed halfway.
- *
- * <p>Work upstream of a triggered producer counts too, because it will trigger that producer. Where
- * the consumer or a run has no window, there may always be a next run. Such a run therefore counts
- * only until the dataset's next update, unless the inputs would be inconsistent without it.
+ * Decides whether a job's inputs are ready for a time window. Each input must cover the window, and
+ * no run that changes it for that window may be active, pending or failed halfway.
+ * <p>Runs upstream of a triggered producer count too, because they will trigger it. If the consumer
+ * or a producing run has no window, a steady stream of runs could block forever. Such a run
+ * therefore blocks only until the dataset's next update, unless the inputs would be inconsistent
+ * without it.
  */
 public final class Readiness {
   private final DatasetView state;
@@ -72,7 +72,7 @@ public final class Readiness {
     return blockers.isEmpty() ? rule.ofAlternatives(keys.trigger(), match) : blockers;
   }
 
-  /** The blockers of a scheduled time. Backfills of unscheduled jobs use the trigger's datasets. */
+  /** What a scheduled run waits for. Backfills of unscheduled jobs use the trigger's datasets. */
   static List<Blocker> ofTick(DatasetView state, RegisteredJob job, Tick tick, boolean backfill) {
     JobDatasets keys = job.schedule().datasets();
     DatasetCondition need =
@@ -95,7 +95,7 @@ public final class Readiness {
     return blockers;
   }
 
-  /** The blocker of a {@code wait-for} task, if any. */
+  /** What keeps a {@code wait-for} task waiting for the dataset, if anything. */
   static Optional<Blocker> ofTask(DatasetView state, Run run, int task, String dataset) {
     DataWindow window = DatasetWaits.window(state, run, task).orElse(null);
     String job = run.submission().origin().version() > 0 ? run.spec().name() : "";
@@ -110,7 +110,7 @@ public final class Readiness {
             && state.datasets().coverage(dataset).covers(window, offTimes(state, dataset)));
   }
 
-  /** The off times of each schedule that leads to the dataset. Empty if any time can have data. */
+  /** The periods that each upstream schedule skips. Empty if data can arrive for any time. */
   static List<OffTimes> offTimes(DatasetView state, String dataset) {
     List<OffTimes> all = new ArrayList<>();
     Lineage lineage = state.lineage();
@@ -163,7 +163,7 @@ public final class Readiness {
   /** A dataset that the input derives from. It is the input itself if {@code direct}. */
   private record Source(String dataset, @Nullable DataWindow window, boolean direct) {}
 
-  /** The nearest run that will still change the input, or else a pending one. */
+  /** Searches upstream for an active, failed or pending run that has yet to write the input. */
   private Optional<Blocker> workOn(String input, @Nullable DataWindow window, boolean present) {
     Deque<Source> open = new ArrayDeque<>(List.of(new Source(input, window, true)));
     Set<Source> seen = new LinkedHashSet<>(open);
@@ -223,7 +223,9 @@ public final class Readiness {
         .map(each -> new Source(source.dataset(), each, source.direct()));
   }
 
-  /** An active run, which may be the retry of a failure, or else the latest failure. */
+  /**
+   * Picks the blocker to report: an active run, which may be a retry, or else the latest failure.
+   */
   private static Optional<Hold> first(Stream<Hold> holds) {
     Hold failed = null;
     for (Iterator<Hold> all = holds.iterator(); all.hasNext(); ) {
@@ -289,8 +291,8 @@ public final class Readiness {
   }
 
   /**
-   * Whether the job is triggered by something that also reaches another input by a different path.
-   * That input can then be ahead of this one.
+   * Whether the job and another input of the consumer share an upstream source (a diamond). That
+   * other input can then have newer data than {@code input}.
    */
   private boolean isBranch(String job, String input) {
     List<String> own = lineage.triggersOf(job);

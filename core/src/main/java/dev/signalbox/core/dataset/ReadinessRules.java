@@ -14,9 +14,9 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** How waits, triggers and updates use {@link Readiness}. */
+/** The rules for waiting on datasets. Subclasses override them for older feature levels. */
 public class ReadinessRules {
-  /** Describes what the plan's next tick waits for. */
+  /** Describes the input that the job's next scheduled run waits for. */
   public Optional<String> waitOf(
       DatasetView state, Plan plan, Predicate<String> visible, boolean advice) {
     if (plan.schedule().after().jobs().isEmpty() && plan.schedule().datasets().after().isEmpty()) {
@@ -26,7 +26,7 @@ public class ReadinessRules {
     return state.waitOf(job, plan.ticks().getFirst(), false, visible, advice);
   }
 
-  /** Describes what the backfill's next time waits for. */
+  /** Describes the input that the backfill's next run waits for. */
   public Optional<String> waitOf(
       DatasetView state,
       RegisteredJob job,
@@ -36,12 +36,15 @@ public class ReadinessRules {
     return state.waitOf(job, backfill.next().orElseThrow(), true, visible, advice);
   }
 
-  /** The missing data that the plans track themselves: none, because {@link Wakeups} does. */
+  /**
+   * The data that a scheduled run lacks. Only older feature levels check it here; the current one
+   * uses {@link Wakeups}.
+   */
   public Optional<String> lacks(DatasetView state, String dataset, Tick tick) {
     return Optional.empty();
   }
 
-  /** Whether the match's run can start. Alerts if a failure blocks it. */
+  /** Whether the candidate run can start. Alerts if a failed run blocks it. */
   public boolean isReady(Step<? extends DatasetView> step, RegisteredJob job, Match match) {
     List<Blocker> blockers = Readiness.ofMatch(step.state(), job, match);
     BlockedWaits.alert(step, job.name(), blockers);
@@ -56,12 +59,11 @@ public class ReadinessRules {
     HoldDecisions.updated(step, dataset.last());
   }
 
-  /** The window of a run with these parameters. */
   public Optional<DataWindow> windowOf(Map<String, String> params) {
     return DataWindow.ofRun(params);
   }
 
-  /** The order in which a full inbox drops its entries. */
+  /** A job's pending updates, in the order in which they are dropped at the limit. */
   public Stream<Inbox.Entry> oldestFirst(Inbox inbox) {
     return inbox.entries().all().withWindow();
   }
@@ -85,16 +87,16 @@ public class ReadinessRules {
   }
 
   /**
-   * Whether unfinished runs hold their datasets, and blocked consumers are set aside until a
-   * change wakes them.
+   * Whether consumers wait for runs that are still writing a dataset, and are rechecked only after
+   * a relevant change.
    */
   public boolean tracksWork() {
     return true;
   }
 
   /**
-   * Whether a window is related to earlier ones: to align runs, to recognize backfilled data, and
-   * to find the times that a schedule skips.
+   * Whether windows are compared with earlier ones to align runs, recognize backfilled data and
+   * find the times that a schedule skips.
    */
   public boolean tracksWindows() {
     return true;

@@ -34,7 +34,7 @@ final class RunOutputs {
     return state.readinessRules().windowOf(TaskDatasets.params(run, task));
   }
 
-  /** The datasets that the task is known to write or may announce. */
+  /** The datasets that the task is known to write, or may report as updated at run time. */
   Stream<String> possible(int task) {
     TaskSpec spec = run.taskSpec(task);
     // A repeating task announces updates continuously, so consumers must not wait for its end.
@@ -95,15 +95,15 @@ final class RunOutputs {
         || (now == TaskState.SKIPPED && !Upstream.isBlocked(run, task));
   }
 
-  /** Whether the task writes the hold's dataset and window. */
+  /** Whether the task writes that dataset and window. {@code surely} excludes possible writes. */
   boolean writes(int task, Hold hold, boolean surely) {
     return (surely ? known(task) : possible(task)).anyMatch(hold.dataset()::equals)
         && Objects.equals(window(task).orElse(null), hold.window());
   }
 
   /**
-   * Whether a task has yet to write the held dataset. The search starts after task {@code after},
-   * where the next writer usually is.
+   * Whether any task has yet to write that dataset and window. The search starts after task {@code
+   * after}, where the next writer usually is.
    */
   boolean remains(Hold hold, int after, boolean surely) {
     int count = run.tasks().size();

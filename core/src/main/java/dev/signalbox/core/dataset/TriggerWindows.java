@@ -25,7 +25,7 @@ public final class TriggerWindows {
         && schedule.datasets().byWindow();
   }
 
-  /** The schedules that lead to the job's datasets. Any thread may call this. */
+  /** The schedules of the jobs upstream of this job's trigger datasets. Thread-safe. */
   public static List<Schedule> sources(Lineage lineage, RegisteredJob job) {
     return lineage.upstreamOf(job.schedule().datasets().trigger().datasets(), job.name()).stream()
         .flatMap(name -> lineage.jobs().get(name).stream())
@@ -35,11 +35,8 @@ public final class TriggerWindows {
   }
 
   /**
-   * The windows that the trigger would give its runs, by their scheduled times. Any thread may call
-   * this.
-   *
-   * @param planned the times of the {@link #sources} in the range, which add the windows without
-   *     data
+   * The windows of the job's dataset-triggered runs in the range, sorted by time. Thread-safe.
+   * @param planned the upstream jobs' scheduled times, which add windows that have no data yet
    */
   public static List<Tick> between(
       Datasets datasets, RegisteredJob job, BackfillRange range, List<Tick> planned) {

@@ -26,8 +26,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects what one command has changed, and then checks the waits that this can end. It runs last,
- * so that a run's rules are not re-entered, and one task's updates start one run.
+ * Collects one command's changes, then rechecks the runs and tasks that they may unblock. This
+ * happens last, so that {@code RunRules} is not re-entered, and all of a task's updates trigger a
+ * single run.
  */
 public final class Wakeups {
   /** The most dataset-triggered runs that one command starts. The timer starts the rest later. */
@@ -35,7 +36,7 @@ public final class Wakeups {
 
   /**
    * A changed time range.
-   * @param incomplete whether to also recheck the inbox entries that wait for data
+   * @param incomplete whether to also recheck pending updates that wait for missing data
    */
   private record Change(DataWindow.Range times, boolean incomplete) {
     static final Change ANYTHING = new Change(DataWindow.Range.ALL, true);
@@ -62,14 +63,15 @@ public final class Wakeups {
   }
 
   /**
-   * Rechecks a task that began to wait, and the consumers of its run, which may have to unblock it.
+   * Rechecks a task that began to wait. Also rechecks the jobs that wait for its run, because they
+   * may produce the data that the task needs.
    */
   public void checkTask(TaskRef task) {
     tasks.add(task);
     state.datasets().holds().ofRun(task.run()).forEach(hold -> changed(hold, false));
   }
 
-  /** Notes an event before it is applied. */
+  /** Records what to recheck because of the event. Call this before applying the event. */
   public void before(Event event) {
     triggersDue |= event instanceof DatasetsChanged(Inbox _, boolean removed) && !removed;
     if (!state.readinessRules().tracksWork()) {
@@ -174,7 +176,7 @@ public final class Wakeups {
     }
   }
 
-  /** Adds the consequences of the changes to the command's step. */
+  /** Performs the collected rechecks, which may end waits and start runs. */
   public void settle() {
     int runs = 0;
     String job = "";
@@ -249,7 +251,10 @@ public final class Wakeups {
     return longestMs + Math.min(WindowIndex.DATE_SLACK_MS, 3 * longestMs);
   }
 
-  /** Releases the job's waiting scheduled time if it is ready. The timer advances backfills. */
+  /**
+   * Unblocks the job's scheduled run if its inputs are ready. Backfills only get alerts here,
+   * because the timer advances them.
+   */
   private void checkTimes(RegisteredJob job) {
     BlockedWaits.waitingTick(state, job.name())
         .ifPresent(

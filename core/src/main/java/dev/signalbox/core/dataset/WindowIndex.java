@@ -14,7 +14,7 @@ final class WindowIndex<T> {
 
   private final Function<T, @Nullable DataWindow> windowOf;
 
-  /** Sorted by size class and start, so a search needs one short range for each size class. */
+  /** Sorted by log2 of the window's length, then by start, so a search scans one range per size. */
   private final SortedTree<T> items;
 
   private WindowIndex(Function<T, @Nullable DataWindow> windowOf, SortedTree<T> items) {
@@ -79,7 +79,7 @@ final class WindowIndex<T> {
         || (sizeClass(window) == size && window.tick().fromMs() < startMs);
   }
 
-  /** The next larger size class that has an item, or 0. */
+  /** The next larger {@link #sizeClass} that has an item, or 0. */
   private int classAfter(int size) {
     return items
         .from(item -> sizeClass(windowOf.apply(item)) <= size)

@@ -22,7 +22,10 @@ import java.util.stream.Stream;
  * output, so a retry that reuses the task has them too.
  */
 public final class WithheldUpdates {
-  /** A JSON array. Each item has a dataset, the bounds of a window, and then names and values. */
+  /**
+   * The task output that stores the updates: a JSON array of {@code [dataset, start, end, field,
+   * value, ...]} arrays.
+   */
   private static final String OUTPUT = "withheld_updates";
 
   private static final int FIRST_FIELD = 3;
@@ -30,7 +33,8 @@ public final class WithheldUpdates {
   private WithheldUpdates() {}
 
   /**
-   * Whether the task's updates are withheld. A caller's checks do not apply inside a nested job.
+   * Whether the task's updates wait for data checks. A parent job's checks do not apply inside a
+   * nested job.
    */
   static boolean applyTo(Run run, int task) {
     TaskSpec spec = run.taskSpec(task);

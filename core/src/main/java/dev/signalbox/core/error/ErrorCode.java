@@ -387,10 +387,8 @@ public enum ErrorCode {
   }
 
   /**
-   * Decodes the code of a message from another process or from the state. Within a process, use
-   * {@link Coded}.
-   *
-   * @return empty also for a code of a later release
+   * Parses the code of a stored or received message. Within a process, use {@link Coded}.
+   * @return empty if there is no code, or only a later release knows it
    */
   public static Optional<ErrorCode> parse(@Nullable String message) {
     return isCoded(message)
@@ -408,7 +406,6 @@ public enum ErrorCode {
     return message != null && message.startsWith(id);
   }
 
-  /** The message for users: the code, and then the text. */
   public String message(String text) {
     return id + ": " + text;
   }

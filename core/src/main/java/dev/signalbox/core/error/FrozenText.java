@@ -1,8 +1,8 @@
 package dev.signalbox.core.error;
 
 /**
- * Parts of messages that stand in for a field, because releases store or send them without one.
- * Other releases look for these exact words, so they belong to the data format and the protocol.
+ * Message fragments that code matches on, because no structured field carries the same fact. Other
+ * releases look for these exact words, so they must not change.
  */
 public final class FrozenText {
   /** The prefix of the error of a server without a leader. The error code alone is ambiguous. */
@@ -11,7 +11,7 @@ public final class FrozenText {
   /** Begins the error with which a new server answers a join. */
   public static final String NEW_SERVER = "this server is new, and looks for a cluster: ";
 
-  /** Follows the id of a server or worker whose identity is revoked. */
+  /** The text after the id in the error for a revoked server or worker. */
   public static final String REVOKED = " was revoked";
 
   /** Begins the message of a task that is skipped because of another task. */

@@ -23,7 +23,6 @@ public sealed interface Condition {
 
   record Not(Condition inner) implements Condition {}
 
-  /** A comparison, {@code &&} or {@code ||}. */
   record Binary(Operator operator, Condition left, Condition right) implements Condition {}
 
   /** An operator must be declared before any operator whose symbol is a prefix of its own. */
@@ -112,7 +111,6 @@ public sealed interface Condition {
         .toList();
   }
 
-  /** Whether {@code ==} holds for two values. */
   static boolean areEqual(TypedValue left, TypedValue right) {
     return new Comparison(left, right).areEqual();
   }
@@ -124,7 +122,7 @@ public sealed interface Condition {
             () -> new ExpressionException(Quoting.quote(text) + " is neither true nor false"));
   }
 
-  /** Like {@link #holds}, but a comparison or a test of a name without a value is false. */
+  /** Evaluates the condition, treating any comparison or test of a missing value as false. */
   default boolean holdsIfPresent(Resolver names) throws ExpressionException {
     return switch (this) {
       case Not(Condition inner) -> !inner.holdsIfPresent(names);
@@ -137,8 +135,8 @@ public sealed interface Condition {
   }
 
   /**
-   * Whether a reference has no value. Variables are excluded: they do not depend on the event, so a
-   * missing one is an error.
+   * Whether a referenced value is missing. Namespace variables are excluded, because a missing one
+   * is a configuration error.
    */
   private boolean lacksValue(Values values) {
     List<Condition> parts = new ArrayList<>();

@@ -72,7 +72,7 @@ public final class EarlyVariables {
     return found;
   }
 
-  /** The text with a word in place of each variable, for checks that cannot know the values. */
+  /** Replaces each variable with a dummy value, for validation before the values are known. */
   public static String sample(String text) {
     return REFERENCE.matcher(text).replaceAll("x");
   }
@@ -115,7 +115,9 @@ public final class EarlyVariables {
         : task;
   }
 
-  /** Whether a given value is the parameter's default with variables, which is checked later. */
+  /**
+   * Whether the value equals a default that contains variables. Such a value is validated later.
+   */
   static boolean isDefault(JobSpec job, String name, String value) {
     return areIn(value) && value.equals(job.params().get(name));
   }

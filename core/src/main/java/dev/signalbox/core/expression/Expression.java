@@ -21,7 +21,7 @@ public record Expression(String path, @Nullable String fallback, List<Filter> fi
   /** Matches a candidate reference. Group 1 is the text between the braces. */
   public static final Pattern BRACES = Pattern.compile("\\$\\{([^{}]{1," + CHARS_MAX + "}+)}");
 
-  /** The names that describe the run. */
+  /** Matches references to the run's metadata. */
   public static final String OF_RUN =
       "run\\.(?:id|kind|trigger|date|time|latest|updates_omitted|updates)";
 
@@ -63,13 +63,13 @@ public record Expression(String path, @Nullable String fallback, List<Filter> fi
                   case "each" -> !task.fanOut().isNone() || !task.get(TaskOption.ITEM).isEmpty();
                   case "state" ->
                       task.get(TaskOption.STATE).containsKey(found.path.split("\\.", -1)[1]);
-                  // The first attempt has no earlier outputs.
+                  // "self" reads the task's earlier outputs, so the first attempt needs a default.
                   case "self" -> found.fallback != null;
                   default -> true;
                 });
   }
 
-  /** A parameter, variable or output without fields, a default or filters. */
+  /** Parses a simple reference, which has no field access, default or filter. */
   public static Optional<Expression> plain(String text) {
     return PLAIN_PATTERN.matcher(text).matches()
         ? Optional.of(new Expression(text, null, List.of()))
@@ -81,7 +81,7 @@ public record Expression(String path, @Nullable String fallback, List<Filter> fi
     return upToDot(0);
   }
 
-  /** Whether the expression means the same in a task without {@link TaskOption#EXPRESSIONS}. */
+  /** Whether this is a simple reference, without field access, default or filter. */
   public boolean isPlain() {
     return fallback == null
         && filters.isEmpty()
@@ -101,7 +101,10 @@ public record Expression(String path, @Nullable String fallback, List<Filter> fi
     return Optional.empty();
   }
 
-  /** The path without fields. Task names can have dots, so this needs the tasks that are read. */
+  /**
+   * The path without any JSON field access. Task names can contain dots, so {@code sources} must
+   * list the tasks whose outputs are read.
+   */
   public String name(List<String> sources) {
     return switch (root()) {
       case "each" -> "each";

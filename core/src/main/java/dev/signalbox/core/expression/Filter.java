@@ -120,7 +120,7 @@ public record Filter(String name, String argument) {
     }
   }
 
-  /** Without a zone, or with an offset that is not the zone's, the time keeps its offset. */
+  /** Applies the filter to a date or time. The zone is used only if the time has its offset. */
   private TypedValue applyToTime(TypedValue value, @Nullable TimeZoneRules zone)
       throws ExpressionException {
     Matcher parts = TIME.matcher(value.text());

@@ -49,7 +49,7 @@ public final class References {
     return names;
   }
 
-  /** The plain references in a text, in order and with repeats. */
+  /** The names in the text's simple references (no default or filter), in order with duplicates. */
   public static List<String> inText(String text) {
     return braces(text)
         .flatMap(each -> Expression.plain(each).stream())
@@ -83,7 +83,7 @@ public final class References {
     return in(task.fanOut().items(), task);
   }
 
-  /** The variables that a SQL program seems to read, except namespace variables and state. */
+  /** The parameters, run metadata and task outputs that a SQL program appears to read. */
   public static List<Expression> inSql(TaskSpec task) {
     return task.action() instanceof Action.Database database
         ? Stream.of(database.sql().setup(), database.sql().text())
@@ -93,7 +93,7 @@ public final class References {
         : List.of();
   }
 
-  /** Whether the task's {@code if} reads its state. */
+  /** Whether the task's {@code if} reads values that the task stores between runs. */
   public static boolean conditionReadsState(TaskSpec task) {
     return !task.get(TaskOption.STATE).isEmpty()
         && Condition.references(task.when().condition(), true).stream()

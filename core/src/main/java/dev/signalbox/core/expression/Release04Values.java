@@ -28,7 +28,9 @@ public class Release04Values extends ValueRules {
     return value.type() == ValueType.JSON ? TypedValue.untyped(value.text()) : value;
   }
 
-  /** Only conditions use declared types, and null has two spellings. */
+  /**
+   * In 0.4, only conditions use declared types, and null is empty text in tasks with expressions.
+   */
   @Override
   TypedValue operand(Expression expression, Resolver names) throws ExpressionException {
     TypedValue value = names.evaluate(expression);
@@ -76,7 +78,7 @@ public class Release04Values extends ValueRules {
     return type.isJson();
   }
 
-  /** The run has not stored the types, so any version must supply them. */
+  /** Under the 0.4 rules, runs lack most parameter types, so any job version may supply them. */
   @Override
   public boolean sharesDeclarations(int registeredVersion, int nestedVersion) {
     return true;

@@ -35,7 +35,9 @@ public final class Resolver {
   private final Function<String, Optional<Expression>> grammar;
   private final boolean expressions;
 
-  /** The tasks whose outputs may have fields. */
+  /**
+   * The tasks whose outputs are read. Needed to split a dotted path into task, output and field.
+   */
   private final List<String> sources;
 
   private Resolver(
@@ -49,7 +51,6 @@ public final class Resolver {
     this.sources = sources;
   }
 
-  /** Creates a resolver for the texts and conditions of a task. */
   public static Resolver of(TaskSpec task, Scope scope) {
     return task.get(TaskOption.EXPRESSIONS)
         ? new Resolver(
@@ -92,17 +93,16 @@ public final class Resolver {
     return expression.isEmpty() ? Optional.empty() : Optional.of(evaluate(expression.get()));
   }
 
-  /** The text with each reference replaced. */
+  /** Substitutes each {@code ${...}} reference in the text. */
   public String text(String text) throws ExpressionException {
     return new Pass(null).in(text);
   }
 
-  /** The values with each reference replaced. */
   public Map<String, String> texts(Map<String, String> texts) throws ExpressionException {
     return new Pass(null).in(change -> TreeMaps.mapValues(texts, change));
   }
 
-  /** The action with each reference replaced. */
+  /** Substitutes the action's references, except those to secrets. */
   public Action action(Action action) throws ExpressionException {
     return new Pass(null).in(action::map);
   }
@@ -115,7 +115,7 @@ public final class Resolver {
     return new Pass(null).in(task::mapTexts);
   }
 
-  /** The environment of the task's process, with these secrets by name. */
+  /** The task's environment variables, with references and secrets substituted. */
   public Map<String, String> environment(TaskSpec task, Map<String, String> secrets)
       throws ExpressionException {
     return new Pass(secrets).in(change -> TreeMaps.mapValues(task.env(), change));

@@ -21,12 +21,10 @@ public final class SecretReferences {
 
   private SecretReferences() {}
 
-  /** The reference to a secret's value. */
   public static String to(String name) {
     return "${secrets." + name + "}";
   }
 
-  /** The reference to a file with a secret. */
   public static String toFile(String name) {
     return "${secret-files." + name + "}";
   }

@@ -4,8 +4,8 @@ import dev.signalbox.core.value.Values;
 import java.util.List;
 
 /**
- * The names under which a run has its values: {@code day} for a parameter, {@code vars.NAME} for a
- * variable, and {@code tasks.TASK.NAME} for a task's output.
+ * The keys of a run's values: {@code NAME} for a parameter, {@code vars.NAME} for a variable, and
+ * {@code tasks.TASK.NAME} for a task's output.
  */
 public final class ValueNames {
   /** The parameters of a scheduled run. A manual run of any job may also be given them. */
@@ -33,7 +33,6 @@ public final class ValueNames {
     return VARS + name;
   }
 
-  /** The inverse of {@link #variable}. */
   public static String nameOfVariable(String name) {
     return name.substring(VARS.length());
   }

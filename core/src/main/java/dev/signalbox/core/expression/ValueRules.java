@@ -48,8 +48,8 @@ public class ValueRules {
   }
 
   /**
-   * Gives a default, or an item of a list, its declared type where its text does not show it. The
-   * reference selects {@code depth} fields of the named value.
+   * Marks a parameter or list item as a duration or time of day, if it is declared as one. {@code
+   * depth} is 0 for the parameter itself, and 1 for an item.
    */
   TypedValue withDeclaredType(Scope scope, String name, int depth, TypedValue value) {
     return scope.declared().stream()
@@ -65,12 +65,12 @@ public class ValueRules {
     return value.exactJson();
   }
 
-  /** The type of an approval's input. Entered text is a single item, whatever it contains. */
+  /** The type of a value that an approver enters. Text is never split into list items. */
   public ValueType typeOfInput(Parameter.Type type) {
     return type == Parameter.Type.TEXT ? type.basicValueType() : type.valueType();
   }
 
-  /** The list of a loop over a plain reference. */
+  /** The value that a loop iterates over. The rules of release 0.4 may drop its type. */
   public TypedValue loopList(String reference, TypedValue value) {
     return value;
   }
@@ -79,22 +79,22 @@ public class ValueRules {
     return Items.of(list.text(), list.type());
   }
 
-  /** Whether a nested job stores this type with a parameter. */
+  /** Whether a parameter passed to a nested job is stored with this type. */
   public boolean storesType(Parameter.Type type) {
     return true;
   }
 
-  /** Whether a job's registered declarations apply to the version that a run has nested. */
+  /** Whether a job's current parameter types apply to the version that runs as a nested job. */
   public boolean sharesDeclarations(int registeredVersion, int nestedVersion) {
     return registeredVersion == nestedVersion;
   }
 
-  /** Whether string items are marked as text, and references inside items are resolved. */
+  /** Whether string loop items are marked as text, and references inside items are resolved. */
   public boolean refinesItems() {
     return true;
   }
 
-  /** Whether {@code self} omits the outputs of failed repetitions. */
+  /** Whether {@code self} references ignore the outputs of a repeating task's failed attempts. */
   public boolean hidesFailedRepetitions() {
     return true;
   }
@@ -104,17 +104,17 @@ public class ValueRules {
     all.putAll(prefix, outputs);
   }
 
-  /** Each item has its own state, so a loop as a whole has none. */
+  /** Whether the task can store values between runs. In a loop, only the items can. */
   public boolean hasState(TaskSpec task) {
     return !task.fanOut().isDue();
   }
 
-  /** Whether a condition on task state is evaluated when the task claims that state. */
+  /** Whether a condition on a task's stored values is evaluated just before each attempt. */
   public boolean defersStateConditions() {
     return true;
   }
 
-  /** Whether {@code run.time} shows a tick with the offset of the job's schedule. */
+  /** Whether {@code run.time} shows the scheduled time in the schedule's time zone. */
   public boolean localizesTicks() {
     return true;
   }

@@ -15,11 +15,10 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Files of a reused task in a directory that outlives its run. A file written between that run and
- * the retry probably belongs to another run.
- *
- * @param path a declared artifact, or else the value of an output
- * @param fromMs when the task's run ended
+ * Files that a retry reuses from an earlier run, in a persistent directory. A file written between
+ * that run and the retry probably belongs to another run.
+ * @param path a declared artifact, or else the value of a task output
+ * @param fromMs when the earlier run ended
  * @param toMs when the retry was submitted
  */
 public record ReusedFiles(String task, String path, boolean declared, long fromMs, long toMs) {

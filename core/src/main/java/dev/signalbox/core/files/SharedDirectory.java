@@ -64,7 +64,9 @@ public record SharedDirectory(
     return new SharedDirectory(assetsIn, assetsListed, sequential, rivals, files);
   }
 
-  /** Describes the task's directory. {@code inputs} is empty unless the task uses them in place. */
+  /**
+   * Inspects the task's working directory. {@code inputs} are the artifacts that it reads in place.
+   */
   static SharedDirectory of(
       Run run,
       int task,
@@ -138,7 +140,7 @@ public record SharedDirectory(
         && !Engines.isInContainer(spec);
   }
 
-  /** The job version whose assets have originals in the task's directory. Ad hoc runs have none. */
+  /** The registered job version, if the task runs in the directory that its assets came from. */
   private static Optional<JobVersion> versionWithOriginals(Run run, int task, JobRegistry jobs) {
     TaskSpec spec = run.taskSpec(task);
     if (spec.workdir().isEmpty() || run.assets(task).isNone() || Engines.isInContainer(spec)) {

@@ -42,7 +42,8 @@ public record TaskClaims(String subject, Map<String, String> claims) {
         .flatMap(now -> now.version(version))
         .map(JobVersion::source)
         .filter(source -> !source.repository().isEmpty())
-        // A job that was deleted and registered again has other versions with the same numbers.
+        // Compare commits, because a job that is deleted and registered again reuses version
+        // numbers.
         .filter(source -> nested || source.commit().equals(RunMetadata.of(run).commit()))
         .ifPresent(
             source -> {

@@ -22,7 +22,7 @@ public sealed interface Action {
   /** Returns a copy with {@code change} applied to each text that may contain references. */
   Action map(UnaryOperator<String> change);
 
-  /** The texts in which references are replaced. */
+  /** The strings that may contain {@code ${...}} references. */
   default List<String> texts() {
     List<String> texts = new ArrayList<>();
     var _ =
@@ -56,7 +56,7 @@ public sealed interface Action {
   sealed interface Database extends Program {
     Sql sql();
 
-    /** The destination for the result or models, or {@link CopySpec#NONE} if there is none. */
+    /** Where query results or trained models are stored, or {@link CopySpec#NONE}. */
     CopySpec target();
 
     /** Whether the action loads rows from a file instead of running the user's statements. */
@@ -157,13 +157,12 @@ public sealed interface Action {
 
   /**
    * SQL statements that run in order.
-   *
    * @param datasource a name or URL
    * @param setup statements that run first, and whose results are not shown
    * @param parallel accepted for compatibility; has no effect
    * @param retryStatement the task's retries repeat a failed read-only statement, never the program
-   * @param modelSource the data source for the models and results of extended statements; empty for
-   *     its own
+   * @param modelSource where statements such as TO TRAIN store models and results; empty for {@code
+   * datasource}
    */
   record Sql(
       String text,
@@ -215,7 +214,7 @@ public sealed interface Action {
     }
   }
 
-  /** Counts the rows that violate its checks. The state machine judges the counts. */
+  /** Runs data quality queries that count rows. The state machine decides whether they pass. */
   record Checks(String datasource, String setup, List<Check> checks) implements Database {
     public Checks {
       checks = List.copyOf(checks);
@@ -343,7 +342,6 @@ public sealed interface Action {
    * @param assets the files of that version
    */
   record NestedJob(String name, Values values, int version, Assets assets) implements JobCall {
-    /** How deeply jobs can be nested. */
     public static final int DEPTH_MAX = 8;
 
     public NestedJob(String name, Map<String, String> params) {
@@ -469,10 +467,9 @@ public sealed interface Action {
   }
 
   /**
-   * What remains of a task after its loop is expanded. It has no attempts, and ends with its items.
-   *
-   * @param itemOptions the stored options of its items' kind, which {@link ActionCodec} repeats
-   *     here
+   * The placeholder for an expanded loop. It has no attempts, and ends when its item tasks do.
+   * @param itemOptions the options that encode the items' action, which are also stored for the
+   * loop
    */
   record Loop(Map<TaskOption<?>, Object> itemOptions) implements Action {
     @Override

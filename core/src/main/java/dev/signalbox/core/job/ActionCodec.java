@@ -25,7 +25,7 @@ public final class ActionCodec {
   private static final int SQL_WITH_SETUP = 5;
   private static final int JOB = 6;
 
-  /** Not an action: this tag precedes one, and carries the name of the nested job's task. */
+  /** Not an action: this tag precedes one, with the name of the task that called the nested job. */
   static final int PARENT = 7;
 
   private static final int PROBE = 8;
@@ -113,7 +113,7 @@ case Action.Sql sql -> writeSql(sql, out);
         .string(question);
   }
 
-  /** The options that are stored with the task, and belong to its kind. */
+  /** The parts of the action that are encoded as task options. */
   public static Map<TaskOption<?>, Object> options(Action action) {
     Map<TaskOption<?>, Object> none = Map.of();
     return switch (action) {
@@ -137,7 +137,7 @@ case Action.Sql sql -> writeSql(sql, out);
     return rest;
   }
 
-  /** The action of a loop's own task, which is known only after the rest of the task is read. */
+  /** Decodes an expanded loop's placeholder, which is recognized only after the task is read. */
   static Action.Loop readLoop(Map<TaskOption<?>, Object> stored) {
     Map<TaskOption<?>, Object> own = new TreeMap<>(stored);
     own.keySet().retainAll(KIND_OPTIONS);
@@ -244,12 +244,11 @@ case FAKE -> new Action.Fake(in.string());
     };
   }
 
-  /** The stored parameters of a call. */
   public static Map<String, String> arguments(Action.JobCall call) {
     return call instanceof Action.NestedJob job ? job.values().encoded() : call.params();
   }
 
-  /** The stored texts of a wait, by name. Retries identify a loop's item by their hash. */
+  /** The fields of a wait action. Retries hash them to identify a loop item. */
   public static Map<String, String> fields(Action.Wait wait) {
     Map<String, String> fields = new TreeMap<>();
     Action.Probe probe = wait instanceof Action.Probe own ? own : new Action.Probe("", "", "", 0);

@@ -10,10 +10,9 @@ import java.util.Optional;
 
 /**
  * Who may answer an approval, and what they enter.
- *
  * @param by roles, or {@code group:NAME} and {@code user:NAME}; empty for the default
- * @param inputs become the task's outputs
- * @param defaults of the inputs that are not required
+ * @param inputs the form's fields, which become the task's outputs
+ * @param defaults the default values of the optional inputs
  */
 public record ApprovalForm(List<String> by, List<Parameter> inputs, Map<String, String> defaults) {
   public static final ApprovalForm NONE = new ApprovalForm(List.of(), List.of(), Map.of());

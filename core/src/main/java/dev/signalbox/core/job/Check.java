@@ -9,10 +9,9 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /**
- * A condition on a table that a task has written.
- *
- * @param table as it is written in SQL
- * @param dataset the one that gets the result, without a namespace
+ * A data quality check on a table that a task has written.
+ * @param table the name as written in SQL
+ * @param dataset the dataset that records the result, without a namespace
  * @param where a SQL condition that selects the rows; empty for all
  * @param warning whether a failure is only reported
  */

@@ -17,17 +17,17 @@ public final class CheckedTasks {
         && !task.needs().isEmpty();
   }
 
-  /** The name of the task, loop or nested job that a {@linkplain #isChecker checker} follows. */
+  /** The name of the task, loop or nested job whose data this check task validates. */
   public static String checkedName(TaskSpec checker) {
     return checker.name().substring(0, checker.name().length() - SUFFIX.length());
   }
 
-  /** The tasks that a checker follows, with those generated from them. Empty for other tasks. */
+  /** The tasks that a check task validates, including generated ones. Empty for other tasks. */
   public static List<TaskSpec> checkedBy(JobSpec job, TaskSpec task) {
     return isChecker(task) ? new TaskGroups(job).members(List.of(checkedName(task))) : List.of();
   }
 
-  /** The innermost checker of the task, or of the loop or nested job that it came from. */
+  /** The task that checks this task's data, or else that of its nearest loop or nested job. */
   public static Optional<TaskSpec> checkerOf(JobSpec job, TaskSpec task) {
     if (job.tasks().stream().noneMatch(CheckedTasks::isChecker)) {
       return Optional.empty();

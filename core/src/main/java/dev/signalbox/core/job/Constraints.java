@@ -8,10 +8,9 @@ import java.math.BigDecimal;
 import java.util.Optional;
 
 /**
- * Limits on a parameter's values. An empty text means no limit.
- *
- * @param min the least number or date; for other types, the fewest characters or items
- * @param max the same for the upper end
+ * Limits on a parameter's values. An empty string means no limit.
+ * @param min the minimum number or date; for other types, the minimum length
+ * @param max the maximum value or length
  * @param pattern a {@link BoundedRegex} for the value, or for each item of a list
  * @param items the type of each item of a list
  * @param nullable the value may also be empty, or null for a list or an object

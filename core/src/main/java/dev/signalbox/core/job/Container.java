@@ -60,7 +60,6 @@ public record Container(
     mounts = Bounds.copy(mounts);
   }
 
-  /** A container with the given image and default settings. */
   public static Container of(String image) {
     return new Container(image, Pull.MISSING, List.of(), "", "", List.of(), 0, 0);
   }
@@ -77,7 +76,6 @@ public record Container(
     return image.isEmpty();
   }
 
-  /** Whether the text may name an image. */
   public static boolean isImage(String text) {
     return IMAGE.matcher(text).matches();
   }

@@ -23,7 +23,7 @@ public record CopySpec(
     boolean atomic) {
   public static final CopySpec NONE = new CopySpec("", "", "", Mode.REPLACE, List.of(), "", true);
 
-  /** The action of a task that loads a file. */
+  /** Placeholder SQL for a task that loads a file. */
   public static final Action.Sql LOAD =
       new Action.Sql("-- The rows are in a file.", "duckdb::memory:");
 
@@ -43,7 +43,7 @@ public record CopySpec(
   }
 
   /**
-   * Copies nothing, but keeps the models and results of extended statements in this data source.
+   * A target that copies nothing, but stores the models and results of statements like TO TRAIN.
    */
   public static CopySpec ofModels(String datasource) {
     return NONE.withDatasource(datasource);
@@ -67,12 +67,11 @@ public record CopySpec(
     return PathPattern.isValid(path) && path.matches("[^*?\\[]+") && FileKind.of(path).isPresent();
   }
 
-  /** The texts that may have references. */
+  /** The strings that may contain {@code ${...}} references. */
   public List<String> texts() {
     return isNone() ? List.of() : List.of(load, table, artifact);
   }
 
-  /** Returns a copy with {@code change} applied to the {@link #texts}. */
   CopySpec map(UnaryOperator<String> change) {
     return new CopySpec(
         change.apply(load),

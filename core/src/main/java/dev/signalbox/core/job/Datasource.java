@@ -31,7 +31,6 @@ public final class Datasource {
     return text.indexOf(':') >= 0;
   }
 
-  /** A URL without the {@code jdbc:} that it may begin with. */
   public static String withoutJdbc(String url) {
     return url.regionMatches(true, 0, "jdbc:", 0, 5) ? url.substring(5) : url;
   }
@@ -77,7 +76,7 @@ public final class Datasource {
         : task.get(TaskOption.DATASOURCE);
   }
 
-  /** The task with another data source. Only SQL can open the default one. */
+  /** Returns the task with another data source. For non-SQL tasks, the default one means none. */
   public static TaskSpec replace(TaskSpec task, String source) {
     if (source.equals(of(task))) {
       return task;
@@ -98,7 +97,7 @@ public final class Datasource {
     return Stream.of(loads ? "" : of(task), target(task)).filter(each -> !each.isEmpty());
   }
 
-  /** The task with its data source and its target changed. */
+  /** Applies {@code change} to the data sources that the task reads from and copies into. */
   public static TaskSpec map(TaskSpec task, UnaryOperator<String> change) {
     TaskSpec changed = replace(task, change.apply(of(task)));
     return changed.action() instanceof Action.Database database && !target(task).isEmpty()

@@ -4,9 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The manifest that a dbt task compares its project with. It arrives as an inherited artifact. */
+/** The manifest for dbt's state comparison, which the task receives as an artifact. */
 public final class DbtState {
-  /** The task's option that names the job whose manifest it is. */
+  /** The dbt option that names the job to take the manifest from. */
   public static final String OPTION = "state";
 
   private static final String ARTIFACT = "dbt-state";

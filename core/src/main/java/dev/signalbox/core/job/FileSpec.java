@@ -28,7 +28,7 @@ public record FileSpec(
   /** The program is held in memory while it runs. */
   public static final long SQL_FILE_BYTES_MAX = 256L << 20;
 
-  /** Roughly what an inherited artifact takes in the log, without its task's name. */
+  /** The approximate encoded size of an artifact reference, without its task's name. */
   private static final int ARTIFACT_BYTES = 48;
 
   public FileSpec {

@@ -19,7 +19,6 @@ public final class FullName {
 
   private FullName() {}
 
-  /** Whether the text is a valid full name. */
   public static boolean is(String text) {
     int slash = text.indexOf('/');
     return Bounds.isName(text.substring(slash + 1))
@@ -27,7 +26,6 @@ public final class FullName {
             || (Bounds.isName(text.substring(0, slash)) && !text.startsWith(DEFAULT_PREFIX)));
   }
 
-  /** Returns the value, or throws if it is not a valid full name. */
   public static String require(String what, String value) {
     if (!is(value)) {
       throw new IllegalArgumentException(what + " is not a full name");
@@ -59,7 +57,6 @@ public final class FullName {
     return plain ? DEFAULT_PREFIX + fullName : fullName;
   }
 
-  /** The namespace that a full name begins with. */
   public static String namespace(String fullName) {
     int slash = fullName.indexOf('/');
     return slash < 0 ? DEFAULT : fullName.substring(0, slash);
@@ -81,7 +78,6 @@ public final class FullName {
             : filter.equals(fullName));
   }
 
-  /** Tests whether a name is in the namespace of this one. */
   public static Predicate<String> sameNamespace(String name) {
     return other -> namespace(other).equals(namespace(name));
   }

@@ -19,7 +19,9 @@ public enum JobRules {
    */
   UNKNOWN("unknown");
 
-  /** Passes a task's rules to a worker, which does not know the cluster's levels. */
+  /**
+   * The environment variable that passes a task's rules to its worker, which cannot derive them.
+   */
   public static final String VARIABLE = "SIGNALBOX_RULES";
 
   private final String text;
@@ -34,7 +36,6 @@ public enum JobRules {
     return declared == UNSET && task.get(TaskOption.PREDATES_LEVEL_5) ? V0_4 : declared;
   }
 
-  /** Reads {@link #VARIABLE}. */
   public static JobRules in(Map<String, String> environment) {
     String given = environment.get(VARIABLE);
     return Stream.of(values()).filter(each -> each.text.equals(given)).findFirst().orElse(UNSET);

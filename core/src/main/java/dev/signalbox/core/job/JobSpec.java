@@ -60,7 +60,6 @@ public record JobSpec(
     this(name, params, queue, timeoutMs, tasks, List.of());
   }
 
-  /** A job with these tasks and default settings. */
   public static JobSpec of(String name, TaskSpec... tasks) {
     return new JobSpec(name, Map.of(), QUEUE_DEFAULT, 0, List.of(tasks));
   }
@@ -85,7 +84,7 @@ public record JobSpec(
     return JobRules.of(tasks.getFirst());
   }
 
-  /** See {@link TaskOption#PREDATES_LEVEL_5}. */
+  /** Whether the job predates feature level 5, and so defaults to the rules of release 0.4. */
   public boolean predatesLevel5() {
     return tasks.getFirst().get(TaskOption.PREDATES_LEVEL_5);
   }
@@ -98,7 +97,6 @@ public record JobSpec(
     return new JobSpec(name, params, queue, timeoutMs, tasks, parameters, assets, others);
   }
 
-  /** The names of the jobs that its tasks run. */
   public List<String> nestedJobs() {
     return tasks.stream()
         .flatMap(task -> task.action() instanceof Action.JobCall job ? Stream.of(job.name()) : null)

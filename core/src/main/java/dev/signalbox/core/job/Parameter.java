@@ -73,9 +73,7 @@ public record Parameter(
       };
     }
 
-    /**
-     * Like {@link #valueType}, for levels below {@link Feature#TYPED_VALUES}, with one text type.
-     */
+    /** Like {@link #valueType}, but merges all text types, as feature levels below 5 require. */
     public ValueType basicValueType() {
       return valueType().isText() ? ValueType.TEXT : valueType();
     }

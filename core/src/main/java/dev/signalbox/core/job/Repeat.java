@@ -5,13 +5,11 @@ import dev.signalbox.core.codec.ByteWriter;
 
 /**
  * Runs a task again after each success, until a condition holds.
- *
  * @param until the condition; empty for a task that runs once
  * @param everyMs the delay before each repetition
  * @param atMost the maximum number of successful attempts
  * @param timeoutMs from the first attempt to the last; 0 is none
- * @param inRounds the task is a nested job, which has a round instead of an attempt for each
- *     repetition
+ * @param inRounds whether each repetition runs a nested job, instead of one attempt
  */
 public record Repeat(String until, long everyMs, int atMost, long timeoutMs, boolean inRounds) {
   public static final int COUNT_MAX = 1_000;

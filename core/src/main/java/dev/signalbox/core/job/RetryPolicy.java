@@ -20,7 +20,6 @@ public record RetryPolicy(
     out.varint(count).varint(delayMs).f64(multiplier).varint(delayMaxMs).f64(jitter);
   }
 
-  /** Reads what {@link #write} wrote. */
   public static RetryPolicy read(ByteReader in) {
     return new RetryPolicy(
         in.count(Bounds.RETRIES_MAX), in.varint(), in.f64(), in.varint(), in.f64());

@@ -30,7 +30,6 @@ public record RunLimits(
     return !key.replace("${params.", "").contains("${");
   }
 
-  /** Creates limits without an expected duration or deadline. */
   public RunLimits(String key, int atMost, WhenFull whenFull) {
     this(key, atMost, whenFull, 0, 0);
   }
@@ -43,7 +42,6 @@ public record RunLimits(
     return equals(NONE);
   }
 
-  /** Whether the number of concurrent runs is limited. */
   public boolean limitsConcurrency() {
     return atMost > 0;
   }

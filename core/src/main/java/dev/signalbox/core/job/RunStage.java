@@ -6,21 +6,21 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The part of a SQL program that one task runs. A server turns a program with {@code TO RUN} into a
- * chain of tasks; each SQL task has the whole text, and its stage in an environment variable.
- *
+ * The part of a SQL program that one task runs. A program with {@code TO RUN} statements, which run
+ * containers, becomes a chain of tasks. Each SQL task gets the whole text, and its stage in an
+ * environment variable.
  * @param runs the number of TO RUN statements before this stage
  */
 public record RunStage(Kind kind, int runs) {
   public static final String VARIABLE = "SIGNALBOX_TO_RUN_STAGE";
 
-  /** The program's working directory, for a stage that exchanges files in a private one. */
+  /** The SQL program's working directory, for a task that itself runs in a private directory. */
   public static final String WORKDIR_VARIABLE = "SIGNALBOX_TO_RUN_WORKDIR";
 
-  /** On the last task: the earlier tasks whose outputs it repeats, separated by commas. */
+  /** Lists, comma-separated, the earlier tasks whose outputs the chain's last task republishes. */
   public static final String EARLIER_VARIABLE = "SIGNALBOX_TO_RUN_EARLIER";
 
-  /** On a container task: the SQL task whose data source the worker passes to it. */
+  /** Names the SQL task whose data source the worker passes to the container. */
   public static final String SOURCE_TASK_VARIABLE = "SIGNALBOX_TO_RUN_SOURCE_TASK";
 
   /** The file with the selected rows. */
@@ -34,7 +34,6 @@ public record RunStage(Kind kind, int runs) {
   /** A placeholder for the image's own command, because a task's command cannot be empty. */
   public static final Action IMAGE_COMMAND = new Action.Command(List.of("(the image's command)"));
 
-  /** What a stage does. */
   public enum Kind {
     /** Runs the statements up to the next TO RUN. */
     SQL,
@@ -62,7 +61,7 @@ public record RunStage(Kind kind, int runs) {
     return Optional.of(new RunStage(Kind.valueOf(words[0]), Integer.parseInt(words[1])));
   }
 
-  /** Whether the task is part of a TO RUN chain. */
+  /** Whether the task was generated from a SQL program with TO RUN statements. */
   public static boolean isInChain(TaskSpec task) {
     return task.env().containsKey(VARIABLE) || task.env().containsKey(IMAGE_VARIABLE);
   }

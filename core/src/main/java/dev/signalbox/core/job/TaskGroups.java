@@ -9,8 +9,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Finds the loop, nested job or TO RUN program that a task came from. The command that marks tasks
- * depends on {@link #members}, so a change to its result needs a feature level.
+ * Finds the loop, nested job or SQL program that a task was generated from. The replicated command
+ * that sets task outcomes manually uses {@link #members}, so changing its result needs a new
+ * feature level.
  */
 public final class TaskGroups {
   private final JobSpec job;
@@ -18,7 +19,7 @@ public final class TaskGroups {
   /** The number of items of each loop over a plain list. */
   private final Map<String, Integer> itemCounts = new TreeMap<>();
 
-  /** The task that each earlier stage of a TO RUN program belongs to. */
+  /** Maps each helper task generated from a SQL program with TO RUN to the original task. */
   private final Map<String, String> programs = new TreeMap<>();
 
   public TaskGroups(JobSpec job) {
@@ -35,7 +36,7 @@ public final class TaskGroups {
     }
   }
 
-  /** The names that select the task: its own, and then those that it came from, innermost first. */
+  /** The task's name, then the names of the tasks that it was generated from, innermost first. */
   public List<String> lineage(TaskSpec task) {
     List<String> names = new ArrayList<>(List.of(task.name()));
     TaskSpec written = task;
@@ -66,14 +67,14 @@ public final class TaskGroups {
     return !loop(task).isEmpty();
   }
 
-  /** All names that select a task. */
+  /** The names of all tasks, and of the loops and nested jobs that they were generated from. */
   public Set<String> names() {
     Set<String> names = new TreeSet<>();
     job.tasks().forEach(task -> names.addAll(lineage(task)));
     return names;
   }
 
-  /** The tasks that the names select, in the job's order. */
+  /** The named tasks and the tasks generated from them, in the job's order. */
   public List<TaskSpec> members(Collection<String> names) {
     Set<String> wanted = new TreeSet<>(names);
     return job.tasks().stream().filter(task -> isPartOf(task, wanted)).toList();

@@ -108,13 +108,13 @@ public final class TaskOption<T> implements Comparable<TaskOption<?>> {
   /** Whether the task skips its job's assets, so that its image needs no tools to unpack them. */
   public static final TaskOption<Boolean> NO_ASSETS = flag(23, Feature.CONTROL_FLOW);
 
-  /** See {@link ListLoopCodec}. */
+  /** The loop over a literal list that the task belongs to; see {@link ListLoopCodec}. */
   static final TaskOption<List<String>> LIST_LOOP = texts(24, Feature.TYPED_VALUES);
 
   /** Whether the task's loop item is a JSON string, although it looks like another JSON value. */
   public static final TaskOption<Boolean> TEXT_ITEM = flag(25, Feature.TYPED_VALUES);
 
-  /** A template with parameters. Runs in which it resolves differently have separate task state. */
+  /** A key with parameter references. The task stores separate values for each resolved key. */
   public static final TaskOption<String> STATE_KEY =
       of(26, Feature.STATE_KEYS, "", ByteReader::string, (key, out) -> out.string(key));
 
@@ -137,7 +137,7 @@ public final class TaskOption<T> implements Comparable<TaskOption<?>> {
   public static final TaskOption<String> REQUIREMENTS =
       of(31, Feature.REQUIREMENTS, "", ByteReader::string, (file, out) -> out.string(file));
 
-  /** The variables that each attempt gets with their current values. */
+  /** The namespace variables that are read again for each attempt, not once per run. */
   public static final TaskOption<List<String>> READS_VARS = texts(32, Feature.TASK_VARIABLES);
 
   /** The variables that the task may set. */

@@ -36,12 +36,12 @@ public final class TaskRenames {
         });
   }
 
-  /** The current names by the old ones. */
+  /** Maps old task names to current ones. */
   public Map<String, String> all() {
     return Collections.unmodifiableMap(byOldName);
   }
 
-  /** The current name of a task, of one of its items or nested tasks, or of their state. */
+  /** Translates an old task name, also as the prefix of a generated task or stored-value key. */
   public String current(String name) {
     if (byOldName.isEmpty() || job.indexOf(name) >= 0) {
       return name;

@@ -88,7 +88,6 @@ public record TaskSpec(
         Map.of());
   }
 
-  /** A task with default settings. */
   public static TaskSpec of(String name, Action action) {
     return new TaskSpec(
         name,
@@ -103,7 +102,6 @@ public record TaskSpec(
         false);
   }
 
-  /** The maximum number of attempts. */
   public int attemptsMax() {
     // A second attempt would repeat the statements that the first one committed.
     return action instanceof Action.Database database && database.sql().retryStatement()
@@ -185,7 +183,6 @@ public record TaskSpec(
         container, fanOut, parent, options);
   }
 
-  /** The same task in a container, or in none. */
   public TaskSpec withContainer(Container other) {
     return new TaskSpec(
         name, needs, when, action, env, workdir, retry, timeoutMs, graceMs, limits, input, runsOn,
@@ -238,7 +235,6 @@ public record TaskSpec(
         option.setIn(options, value));
   }
 
-  /** The task's input and output files. */
   public FileSpec files() {
     return get(TaskOption.FILES);
   }
@@ -312,7 +308,9 @@ public record TaskSpec(
     return action instanceof Action.Delay(long ms) ? ms : timeoutMs;
   }
 
-  /** Whether this task is a repeating nested job, or one round of it. Rounds are loop items. */
+  /**
+   * Whether this task is a repeating nested job, or one repetition of it (stored as a loop item).
+   */
   public boolean isRound() {
     return get(TaskOption.REPEAT).inRounds();
   }
@@ -334,7 +332,7 @@ public record TaskSpec(
     return level.has(Feature.TYPED_VALUES) ? this : with(TaskOption.LIST_LOOP, List.of());
   }
 
-  /** The texts in which references are replaced. */
+  /** The strings that may contain {@code ${...}} references. */
   public List<String> texts() {
     List<String> texts = new ArrayList<>(env.values());
     texts.add(workdir);
@@ -345,7 +343,6 @@ public record TaskSpec(
     return texts;
   }
 
-  /** The same task with each of its {@link #texts} changed. */
   public TaskSpec mapTexts(UnaryOperator<String> change) {
     return withAction(action.map(change))
         .withEnv(TreeMaps.mapValues(env, change))

@@ -34,7 +34,7 @@ public record Trigger(List<TriggerRule> rules, String condition) {
     return rules.getFirst();
   }
 
-  /** Whether the trigger has a single rule, which predates {@link Feature#CONTROL_FLOW}. */
+  /** Whether the trigger has a single rule, and feature levels below 4 support that rule. */
   public boolean isBasic() {
     return rules.size() == 1 && rule().compareTo(TriggerRule.ALWAYS) <= 0;
   }

@@ -2,7 +2,7 @@ package dev.signalbox.core.level;
 
 /** A command, stored field or capability that earlier levels lack, with its first level. */
 public enum Feature {
-  /** Before, references to variables, secrets and task outputs were literal text. */
+  /** At earlier levels, these references are literal text. */
   REFERENCES(FeatureLevel.L2, "references to variables, secrets and task outputs"),
   SILENT_ATTEMPTS(FeatureLevel.L2, "attempts that record whether they wrote output"),
 
@@ -11,25 +11,25 @@ public enum Feature {
   RECORDED_LEVEL(FeatureLevel.L3, "the feature level in snapshots"),
   WORKER_POLICY(FeatureLevel.L3, "draining"),
   SERVER_ALERTS(FeatureLevel.L3, "alerts for servers"),
-  /** Before, a token could read another run that got its id after a restore. */
+  /** At earlier levels, a token can read another run that reuses its id after a restore. */
   DATED_TOKENS(FeatureLevel.L3, "tokens with their run's creation time"),
   FILES(FeatureLevel.L3, "artifacts, large assets, and assets in the working directory"),
   MANUAL_RUN_WINDOWS(FeatureLevel.L3, "windows for manual runs of scheduled jobs"),
-  /** Before, times scheduled in the last minute of a pause ran regardless of {@code catchup}. */
+  /** At earlier levels, runs scheduled in the last minute of a pause ignore {@code catchup}. */
   RESUME_TIMES(FeatureLevel.L3, "the time at which a job was resumed"),
   REJECTED_ALERTS(FeatureLevel.L3, "alerts that a receiver has rejected"),
   AUTH(FeatureLevel.L3, "authentication and security settings"),
   JOB_RESULTS(FeatureLevel.L3, "the last success of each job"),
-  /** Entries that name the workers to skip, and longer intervals between lease renewals. */
+  /** Scheduling commands list only the workers to skip, and leases are renewed less often. */
   LARGE_CLUSTERS(FeatureLevel.L3, "placement and lease renewal for many workers"),
 
-  /** Before, a server could not resend a command without the risk of applying it twice. */
+  /** At earlier levels, a resent command may be applied twice. */
   FORWARDED_COMMANDS(FeatureLevel.L4, "forwarded commands that take effect once"),
-  /** Before, a retry had only the tasks that ran again, as the earlier run had expanded them. */
+  /** At earlier levels, a retry contains only the rerun tasks, copied from the earlier run. */
   REUSED_RESULTS(FeatureLevel.L4, "retries with the current version, and runs of single tasks"),
-  /** Before, {@code after} compared scheduled times, and also waited for replaced runs. */
+  /** At earlier levels, {@code after} compares scheduled times, and waits for replaced runs. */
   WINDOW_DEPENDENCIES(FeatureLevel.L4, "dependencies between jobs by their windows"),
-  /** Before, all runs of a job shared one failure state, backfills included. */
+  /** At earlier levels, alerts track one failure status for all runs of a job, even backfills. */
   KEYED_FAILURES(FeatureLevel.L4, "alerts for each concurrency key and backfill"),
   BACKFILL_PARAMS(FeatureLevel.L4, "parameters for backfills"),
   EXPRESSIONS(FeatureLevel.L4, "typed parameters, and references with fields, defaults or filters"),
@@ -60,23 +60,24 @@ public enum Feature {
   CA_ROTATION(FeatureLevel.L4, "renewing or replacing the CA"),
   NARROW_ROLES(FeatureLevel.L4, "the roles for backups and metrics"),
   /**
-   * Before, a run could not replace another one when the quota was full, and a webhook with an
-   * identical body counted as a duplicate for a day.
+   * At earlier levels, a run cannot replace another one when the quota is full, and a webhook with
+   * an identical body counts as a duplicate for a day.
    */
   RUN_ADMISSION(FeatureLevel.L5, "replacing runs at a quota, and webhooks with equal bodies"),
   /**
-   * Before, only conditions knew declared types, a task's condition read its initial state, and run
-   * times kept their offset across a clock change.
+   * At earlier levels, only conditions use declared types, conditions read the initial instead of
+   * the stored task values, and run times keep their offset across daylight saving changes.
    */
   TYPED_VALUES(FeatureLevel.L5, "declared types in all references, and time zones of run times"),
   /**
-   * Before, retries and backfills used the current task state, a repetition saw the outputs of
-   * failed attempts, and a rejection in a nested job did not always stop later tasks.
+   * At earlier levels, retries and backfills read a task's latest stored values, a repetition sees
+   * the outputs of failed attempts, and a rejected approval in a nested job does not always stop
+   * later tasks.
    */
   RECOVERY(FeatureLevel.L5, "retries that restore task state, and runs from an earlier run"),
   STATE_KEYS(FeatureLevel.L5, "state-key"),
   RENAMES(FeatureLevel.L5, "renamed-from"),
-  /** Before, each form of waiting for other work had its own rule. */
+  /** At earlier levels, each kind of wait has its own rule for when inputs are ready. */
   READINESS(FeatureLevel.L5, "releasing waits, and backfills that wait for their inputs"),
   CHECKS(FeatureLevel.L5, "checks and descriptions of datasets"),
   TASK_EVENTS(FeatureLevel.L5, "events that tasks send"),
@@ -91,13 +92,13 @@ public enum Feature {
   AIRFLOW_SCHEDULES(FeatureLevel.L5, "backfill-start, and dst: airflow"),
   RESOURCES(FeatureLevel.L5, "resources, their quotas and their usage"),
   POD_TEMPLATES(FeatureLevel.L5, "named pod templates"),
-  /** Before, most kinds of state had a fixed limit that all namespaces shared. */
+  /** At earlier levels, most kinds of state have a fixed limit that all namespaces share. */
   STATE_BUDGET(FeatureLevel.L5, "the state budget, and clearing the state of a whole job"),
   IDENTITY(FeatureLevel.L5, "identity tokens for tasks"),
   SECRET_STORES(FeatureLevel.L5, "secrets from external stores"),
   SETTINGS_VERSIONS(FeatureLevel.L5, "commands that depend on the security settings"),
 
-  /** Before, raising the level changed the rules of existing jobs, runs and backfills. */
+  /** At earlier levels, an upgrade changes the behavior of existing jobs, runs and backfills. */
   JOB_RULES(FeatureLevel.L6, "the job key \"rules\""),
   TASK_TYPES(FeatureLevel.L6, "the task types of extensions");
 

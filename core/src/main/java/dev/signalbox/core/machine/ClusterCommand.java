@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Commands about time and the feature level, which concern all features. */
 public sealed interface ClusterCommand extends Command {
-  /** Processes everything that is due at the log entry's time, such as timers and ticks. */
+  /** Processes everything that is due at the log entry's time, such as timers and schedules. */
   record PassTime() implements ClusterCommand {
     private static final int TAG = 6;
 

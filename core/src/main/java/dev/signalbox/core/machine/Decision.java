@@ -46,17 +46,17 @@ public sealed interface Decision {
     TOO_MANY_JOBS,
     UNKNOWN_BACKFILL,
     BACKFILL_ENDED,
-    /** Another backfill covers some of the same ticks. */
+    /** Another backfill covers some of the same scheduled times. */
     BACKFILL_OVERLAPS,
-    /** One of the backfill's ticks already has a live run. */
+    /** One of the backfill's scheduled times already has a live run. */
     TICK_LIVE,
     TOO_MANY_BACKFILLS,
     /** A job would call a missing job, wait for a missing or unscheduled one, or form a cycle. */
     JOB_ORDER,
     UNKNOWN_TASK,
-    /** The task is running or has ended, so it can no longer be marked. */
+    /** The task is running or has ended, so a user can no longer set its outcome. */
     TASK_BEGUN,
-    /** The run is queued and its tasks need different workers, so no task can be marked yet. */
+    /** A user cannot set a task's outcome yet: the run is queued, and needs different workers. */
     RUN_QUEUED,
     /** The secret, variable or data source does not exist. */
     UNKNOWN_VALUE,

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * An instruction for a worker. Delivery is at least once; the attempt's key, which includes the
- * fence, makes it idempotent.
+ * An instruction for a worker. Delivery is at least once; the attempt's key, which includes a
+ * fencing token, makes it idempotent.
  */
 public sealed interface Effect {
   AttemptKey key();
@@ -37,7 +37,7 @@ public sealed interface Effect {
     };
   }
 
-  /** The effects that a live attempt needs, whether or not they were already sent. */
+  /** The start and stop instructions that a live attempt needs, even if already sent. */
   static List<Effect> due(Run run, int task) {
     List<Effect> effects = new ArrayList<>(2);
     Attempt attempt = run.liveAttempt(task);
@@ -64,7 +64,6 @@ public sealed interface Effect {
   /** Tells the worker to start the attempt; {@code task} is the task's index. */
   record StartAttempt(AttemptKey key, int task, WorkerId worker) implements Effect {}
 
-  /** Tells the worker to stop the attempt. */
   record StopAttempt(AttemptKey key, WorkerId worker, StopCause cause, long graceMs)
       implements Effect {}
 

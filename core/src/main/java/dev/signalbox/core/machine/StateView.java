@@ -19,7 +19,7 @@ public interface StateView {
   /** The active feature level. Any thread may read it. */
   FeatureLevel level();
 
-  /** The rules of the active level. Decisions use these, and do not ask for the level. */
+  /** The active feature level's behavior. Use this instead of checking the level. */
   RuleSet rules();
 
   /** The time of the last entry. It never goes back, like the monotonic clocks of leaders. */

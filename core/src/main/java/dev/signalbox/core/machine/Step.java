@@ -24,7 +24,7 @@ public interface Step<S extends StateView> {
   /** Returns the run after the event. */
   Run emit(RunEvent event);
 
-  /** Adds an instruction for a worker that does not follow from an event. */
+  /** Sends a worker an instruction, in addition to those derived from events. */
   void tell(Effect effect);
 
   RunContext context();
@@ -41,7 +41,7 @@ public interface Step<S extends StateView> {
    */
   RunId submit(Submission submission, Consumer<RunId> begun);
 
-  /** Checks a task that waits for a dataset, once the command's own rules are done. */
+  /** Schedules a check of a task's dataset wait for the end of this command. */
   void checkWait(TaskRef task);
 
   /** Notes that a newer run replaces this one, so that other jobs do not wait for its retry. */

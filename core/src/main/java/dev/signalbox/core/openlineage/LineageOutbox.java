@@ -37,7 +37,7 @@ public final class LineageOutbox {
 
   private final ArrayDeque<LineageEvent> events = new ArrayDeque<>();
 
-  /** The live runs whose start was added, with what their tasks have reported. */
+  /** The datasets reported so far by each live run that has a START event. */
   private final TreeMap<Long, DatasetUse> open = new TreeMap<>();
 
   private boolean enabled;

@@ -3,7 +3,6 @@ package dev.signalbox.core.openlineage;
 import dev.signalbox.core.job.DatasetUse;
 import dev.signalbox.core.run.RunId;
 
-/** A change of the {@link LineageOutbox}. */
 public sealed interface OutboxChange {
   /** Event collection was enabled or disabled. Disabling discards the pending events. */
   record Enabled(boolean enabled) implements OutboxChange {}

@@ -41,7 +41,6 @@ public record Capability(Kind kind, String name) implements Comparable<Capabilit
     return kind + " " + name;
   }
 
-  /** Reads what {@link #text} returned. */
   public static Capability parse(String text) {
     String[] words = text.split(" ", 2);
     return new Capability(Kind.valueOf(words[0]), words[1]);

@@ -11,20 +11,19 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * A part of a limit that a task holds while it has a live attempt.
- *
+ * The slots of a concurrency limit, such as a pool, that a task occupies while it runs.
  * @param slots the size of the limit; 0 for a pool, whose size is a setting
  */
 public record Claim(Kind kind, String name, int weight, int slots) implements Comparable<Claim> {
   public enum Kind {
     POOL,
-    /** The parallel tasks of a run, or of a job that is nested in it. */
+    /** The limit on parallel tasks in a run or nested job. */
     JOB,
-    /** The state of a task, which one attempt at a time may use. */
+    /** Exclusive access to the values that a task stores between runs. */
     STATE
   }
 
-  /** Claims on the same limit are equal in this order. */
+  /** Compares only which limit is used, ignoring the amounts. */
   static final Comparator<Claim> BY_LIMIT =
       Comparator.comparing(Claim::kind).thenComparing(Claim::name);
 
@@ -39,7 +38,7 @@ public record Claim(Kind kind, String name, int weight, int slots) implements Co
     return new Claim(Kind.STATE, key.job() + " " + key.task(), 1, 1);
   }
 
-  /** The claims of a task that takes a worker slot. */
+  /** The concurrency limits that apply to a task that takes a worker slot. */
   static List<Claim> of(Run run, int task) {
     TaskSpec spec = run.taskSpec(task);
     if (spec.options().isEmpty() && spec.parent().isEmpty()) {
@@ -53,8 +52,8 @@ public record Claim(Kind kind, String name, int weight, int slots) implements Co
     if (!spec.get(TaskOption.STATE).isEmpty()) {
       claims.add(onState(StateKey.of(run, task)));
     }
-    // A queued run is always below its parallelism limit. Omitting that claim lets all queued runs
-    // share a ready queue.
+    // A queued run is always below its parallelism limit. Omitting that per-run limit lets all
+    // queued runs share a ready queue.
     for (int at = task;
         at >= 0 && run.state() != RunState.QUEUED;
         at = run.spec().indexOf(run.taskSpec(at).parent())) {

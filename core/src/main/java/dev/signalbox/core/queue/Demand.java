@@ -50,7 +50,6 @@ final class Demand {
     return asked.claims();
   }
 
-  /** Whether each of these tasks takes a slot. */
   boolean takesSlots() {
     return asked.slot();
   }
@@ -59,12 +58,12 @@ final class Demand {
     return labels.isEmpty() || worker.labels().containsAll(labels);
   }
 
-  /** Whether the worker also has the resources free. */
+  /** Whether the worker has the required labels and enough free resources. */
   boolean fits(WorkerSlots worker) {
     return metBy(worker) && worker.fits(asked.onWorker());
   }
 
-  /** Whether nothing but a worker and the other tasks of their pool can delay these tasks. */
+  /** Whether the tasks' pool is large enough, and their other concurrency limits have room. */
   boolean isEligible(Pools pools) {
     for (Claim claim : claims()) {
       if (claim.kind() == Claim.Kind.POOL

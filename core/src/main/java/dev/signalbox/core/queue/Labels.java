@@ -18,7 +18,7 @@ public final class Labels {
   /** The label of workers that are part of a server. */
   public static final String SERVER = "server";
 
-  /** The name of the label that each worker has with its id. */
+  /** The key of the implicit label {@code worker=ID}. */
   public static final String WORKER = "worker";
 
   /**
@@ -27,12 +27,12 @@ public final class Labels {
    */
   public static final String DEFAULT_DATABASE = "default-database";
 
-  /** The name of the labels that a worker has for each of its named pod templates. */
+  /** The key of the labels {@code pod-template=NAME}, one for each of a worker's templates. */
   public static final String POD_TEMPLATE = "pod-template";
 
   private static final WorkerId FOUNDER = new WorkerId("n1");
 
-  /** Starts the label of each task type that a worker has. A user's label cannot have a space. */
+  /** The label prefix for a worker's task types. Its spaces prevent clashes with user labels. */
   private static final String TASK_TYPE = "the task type ";
 
   private Labels() {}

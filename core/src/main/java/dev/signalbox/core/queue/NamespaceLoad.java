@@ -19,7 +19,6 @@ public final class NamespaceLoad {
     return name;
   }
 
-  /** The namespace's relative weight in the fair share. */
   public int weight() {
     return weight;
   }

@@ -39,7 +39,6 @@ public final class Namespaces {
     dropIfUsual(line);
   }
 
-  /** Adds {@code change} to the namespace's count of queued or running runs. */
   void count(Run run, int change) {
     String name = FullName.namespace(run.spec().name());
     NamespaceLoad line = lines.computeIfAbsent(name, NamespaceLoad::new);
@@ -59,7 +58,7 @@ public final class Namespaces {
     return ahead(SLOTS, namespace);
   }
 
-  /** The order in which namespaces get the resources of one worker. */
+  /** The namespace's weighted usage of the worker's resources. The lowest goes first. */
   long aheadAt(WorkerId worker, String namespace) {
     return ahead(keyOf(worker), namespace);
   }

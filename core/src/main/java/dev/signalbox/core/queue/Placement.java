@@ -18,11 +18,10 @@ import org.jspecify.annotations.Nullable;
  * their quota. Within a namespace, tasks of RUNNING runs come first, then higher priority. Of the
  * permitted workers with the labels and resources, the one with the most free slots wins. {@link
  * Reservations} keep room for large tasks. Tasks without a slot come last, because they do not
- * compete with others. The cost depends on the number of queues, namespaces, workers and demands,
- * not of live runs.
+ * compete with others. The cost depends on the number of queues, namespaces, workers and distinct
+ * task requirements, not of live runs.
  */
 public final class Placement {
-  /** A task and the worker chosen for it. */
   public record Choice(QueuePosition position, WorkerSlots worker) {
     public TaskRef task() {
       return new TaskRef(position.run(), position.task());
@@ -42,7 +41,7 @@ public final class Placement {
     }
   }
 
-  /** Finds the worker for a demand, or null if none can take it now. */
+  /** Finds the best worker for tasks with given requirements, or null if none is available. */
   private interface Workers {
     @Nullable WorkerSlots best(Demand demand, Predicate<WorkerSlots> suitable);
   }
@@ -63,8 +62,8 @@ public final class Placement {
   }
 
   /**
-   * Like {@link #next}, for all workers except the excluded ones, in id order. For a task that
-   * takes a slot, it reads only the workers that rank above the chosen one.
+   * Chooses the next assignment among all but the excluded workers, breaking ties by id. For a task
+   * that takes a slot, the search stops at the first suitable worker in the ranking.
    */
   public static Optional<Choice> nextExcept(ReadyQueues readyQueues, Set<WorkerId> excluded) {
     Predicate<WorkerSlots> able =
@@ -138,7 +137,7 @@ public final class Placement {
     return heads;
   }
 
-  /** The worker for one ready queue of a demand, usually the best one for the whole demand. */
+  /** Returns {@code best} if the task's namespace may use it, or else another worker or null. */
   private static @Nullable WorkerSlots forNamespace(
       ReadyQueues readyQueues,
       Workers able,

@@ -12,7 +12,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 
-/** The sizes of the pools, and how much of each limit the live attempts hold. */
+/** The pool sizes, and the current usage of pools and other task concurrency limits. */
 public final class Pools {
   public static final int COUNT_MAX = 10_000;
 
@@ -37,12 +37,11 @@ public final class Pools {
     budget.charge(name, StateKind.POOLS, added * QueueDecisions.ENTRY_BYTES, added);
   }
 
-  /** The slots of the claim's limit that are in use. */
   public int used(Claim claim) {
     return used.getOrDefault(claim, 0);
   }
 
-  /** The size of the claimed limit; 0 for a pool that does not exist. */
+  /** The total slots of the pool or other limit; 0 for a pool that does not exist. */
   public int slots(Claim claim) {
     return claim.kind() == Claim.Kind.POOL ? sizes.getOrDefault(claim.name(), 0) : claim.slots();
   }
@@ -51,7 +50,7 @@ public final class Pools {
     return used(claim) + claim.weight() <= slots(claim);
   }
 
-  /** The sign is 1 to take the claims, and -1 to release them. */
+  /** Acquires the slots if {@code sign} is 1, and releases them if it is -1. */
   void count(List<Claim> claims, int sign) {
     for (Claim claim : claims) {
       used.merge(claim, sign * claim.weight(), Integer::sum);

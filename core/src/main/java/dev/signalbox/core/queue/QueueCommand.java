@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Settings of workers, queues, pools and namespaces. */
 public sealed interface QueueCommand extends Command {
-  /** Adds a worker, or changes what it offers. */
+  /** Adds a worker, or updates its slots, labels and capacity. */
   record RegisterWorker(WorkerId worker, int slots, List<String> labels, Capacity capacity)
       implements QueueCommand {
     private static final int TAG = 7;

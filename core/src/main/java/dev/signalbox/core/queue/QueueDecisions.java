@@ -163,7 +163,8 @@ public final class QueueDecisions {
   }
 
   static Decision forget(Step<? extends QueueView> step, WorkerId server) {
-    // Keep the heap size of a registered worker: it is sent again only after the worker is lost.
+    // Keep the server's heap size while its worker is registered, because the size is only reported
+    // on registration.
     if (step.state().worker(server).isEmpty()) {
       step.emit(new QueueEvent.ServerForgotten(server.value()));
     }

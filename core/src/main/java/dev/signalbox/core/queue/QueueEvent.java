@@ -5,7 +5,6 @@ import dev.signalbox.core.run.WorkerId;
 import dev.signalbox.core.validation.DefaultEngines;
 import java.util.List;
 
-/** Changes of workers, queues, pools and namespaces. */
 public sealed interface QueueEvent extends Event {
   record WorkerRegistered(WorkerId worker, int slots, List<String> labels) implements QueueEvent {}
 

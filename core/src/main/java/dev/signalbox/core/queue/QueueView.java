@@ -42,7 +42,7 @@ public interface QueueView extends RegistryView {
     return queue(name).filter(queue -> queue.concurrency() > 0).isPresent();
   }
 
-  /** The effects that are due for the live attempts of one worker. */
+  /** The outstanding start and stop instructions for one worker's live attempts. */
   default List<Effect> dueEffects(WorkerId id) {
     List<Effect> effects = new ArrayList<>();
     worker(id).stream()

@@ -16,7 +16,6 @@ import java.util.stream.Stream;
 
 /** What each namespace uses, and whether its policy leaves room for more. */
 public final class Quotas {
-  /** A namespace's usage at one moment, with its limits. */
   public record Usage(
       String namespace, int tasks, int runs, long storedBytes, Resources resources, Quota quota) {}
 

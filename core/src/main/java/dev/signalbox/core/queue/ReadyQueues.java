@@ -43,8 +43,8 @@ public final class ReadyQueues {
   private final TreeMap<Requirements, Demand> demands = new TreeMap<>();
 
   /**
-   * The demands that a registered worker can meet, plus the one for any worker. Placement scans
-   * only these, so the others cost nothing even if there are many.
+   * The entries of {@code demands} whose labels some worker has, plus the default entry. Scheduling
+   * scans only these, so tasks without a matching worker cost nothing.
    */
   private final TreeMap<Requirements, Demand> open = new TreeMap<>();
 
@@ -73,7 +73,7 @@ public final class ReadyQueues {
     return Collections.unmodifiableCollection(queues.values());
   }
 
-  /** The counts of the queues that accept runs, by name. */
+  /** The run counts of each queue that accepts runs, sorted by name. */
   public List<QueueCounts> queueCounts() {
     return queues().stream()
         .filter(queue -> queue.concurrency() > 0)
@@ -81,12 +81,12 @@ public final class ReadyQueues {
         .toList();
   }
 
-  /** The counts of the namespaces that have live runs or a custom weight. */
+  /** The run counts of each namespace that has live runs or a custom weight. */
   public List<NamespaceCounts> namespaceCounts() {
     return namespaces().all().stream().map(NamespaceLoad::counts).toList();
   }
 
-  /** Any thread may call this, but other threads may read only the queue's concurrency. */
+  /** Thread-safe, but only the state machine's thread may read more than the concurrency. */
   public Optional<RunQueue> queue(String name) {
     return Optional.ofNullable(queues.get(name));
   }
@@ -112,7 +112,7 @@ public final class ReadyQueues {
     return pools;
   }
 
-  /** By pool, the number of ready tasks and queued runs that wait for it. */
+  /** The number of ready tasks and queued runs that wait for each pool. */
   public Map<String, Integer> waitingForPools() {
     Map<String, Integer> counts = new TreeMap<>();
     for (Demand demand : demands.values()) {
@@ -154,7 +154,7 @@ public final class ReadyQueues {
     return worker.slots() > 0 && !policy.isDrained(worker.id());
   }
 
-  /** The demands that placement must consider; see {@link #open}. */
+  /** The waiting tasks that a worker's labels could match, grouped by requirements. */
   Collection<Demand> demands() {
     return open.values();
   }
@@ -302,7 +302,7 @@ public final class ReadyQueues {
     }
   }
 
-  /** Applies a change and re-indexes the group's next runs, which any change can replace. */
+  /** Changes the group, and re-indexes the queued runs that it allows to start next. */
   private void change(RunGroup group, Runnable change) {
     group.next().forEach(this::withdraw);
     change.run();

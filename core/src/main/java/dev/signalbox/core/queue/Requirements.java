@@ -13,9 +13,9 @@ import java.util.List;
 
 /**
  * What a task requires of a worker.
- * @param labels the result of {@link Labels#asked}
+ * @param labels the required labels, sorted and comma-separated
  * @param slot whether the task takes a slot; wait tasks do not, since there may be thousands
- * @param claims the claims on pools and other limits
+ * @param claims the slots needed in pools and other concurrency limits
  * @param engine the engine's name in policies; empty if the task needs nothing of the machine
  * @param nestedNamespace the namespace of the task's nested job, if it is not the run's
  * @param resources the resources that count against quotas
@@ -41,7 +41,7 @@ public record Requirements(
         : new Requirements(labels, slot, List.of(), engine, "", Resources.NONE);
   }
 
-  /** The requirements of a task in a run, including its claims, namespace and resources. */
+  /** The task's requirements, including its run's concurrency limits, namespace and resources. */
   public static Requirements of(Run run, int task) {
     Requirements plain = of(run.taskSpec(task));
     List<Claim> claims = plain.slot ? Claim.of(run, task) : List.of();

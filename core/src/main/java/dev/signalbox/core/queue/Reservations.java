@@ -12,11 +12,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a large task from starving behind small ones: a later task may start only if it leaves room
- * for the earlier ones that wait for resources. It is derived anew for each choice.
- *
- * <p>A waiting task reserves its resources on one fixed worker, so the others stay in use. It also
- * reserves them in its quota. While it lacks them, it keeps the last place in its queue, pool and
- * task quota, without which its reservation would lapse.
+ * for earlier ones that wait for resources. Recomputed for each assignment.
+ * <p>A waiting task reserves resources in its quota and on one fixed worker, so other workers stay
+ * in use. It also reserves the last free slot of its queue, pool and task quota, because it would
+ * lose its reservation if those filled up.
  */
 final class Reservations {
   /** The maximum number of reservations per namespace. Later tasks reserve once these start. */

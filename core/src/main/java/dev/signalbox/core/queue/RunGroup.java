@@ -32,7 +32,6 @@ public final class RunGroup {
         : "";
   }
 
-  /** The ids of the running runs. */
   public NavigableSet<Long> running() {
     return Collections.unmodifiableNavigableSet(running);
   }
@@ -46,7 +45,6 @@ public final class RunGroup {
     return limits.isEmpty() ? 0 : limits.lastEntry().getValue();
   }
 
-  /** Whether the group is at its concurrency limit. */
   public boolean full() {
     return running.size() >= atMost();
   }

@@ -3,7 +3,6 @@ package dev.signalbox.core.queue;
 /** A queue: at most {@code concurrency} of its runs are RUNNING, the others wait in order. */
 public final class RunQueue {
   private final String name;
-  // Volatile because other threads read it.
   private volatile int concurrency;
   private boolean own;
   private int running;
@@ -27,7 +26,6 @@ public final class RunQueue {
     return own;
   }
 
-  /** How many of its runs are RUNNING. */
   public int running() {
     return running;
   }

@@ -6,17 +6,17 @@ import java.util.TreeMap;
 
 /**
  * Weighted fair sharing of one resource between namespaces, by stride scheduling. Each grant adds
- * to a namespace's lead in inverse proportion to its weight, and the smallest lead goes next. Idle
+ * to a namespace's usage in inverse proportion to its weight, and the lowest usage goes next. Idle
  * namespaces accumulate no credit.
  */
 final class Shares {
-  /** The lead that one grant adds for a namespace of weight 1. */
+  /** The usage that one grant adds for a namespace of weight 1. */
   private static final long STRIDE = 1_000_000;
 
-  /** At this many namespaces all leads are reset, because each grant scans them all. */
+  /** At this many namespaces all usage is reset, because each grant scans them all. */
   private static final int NAMESPACES_MAX = 10_000;
 
-  /** Each namespace's lead. A missing entry means 0. */
+  /** Each namespace's weighted usage, relative to the others. A missing entry means 0. */
   private final TreeMap<String, Long> ahead = new TreeMap<>();
 
   long ahead(String namespace) {
@@ -30,7 +30,7 @@ final class Shares {
   void taken(String namespace, int weight) {
     long by = ahead(namespace);
     if (by > 0) {
-      // Rebase on the winner's lead. Namespaces with a smaller lead were idle, and get no credit.
+      // Subtract the winner's usage from all. Namespaces with less were idle, and get no credit.
       ahead.replaceAll((name, far) -> far - by);
       ahead.values().removeIf(far -> far <= 0);
     }

@@ -17,7 +17,7 @@ import java.util.TreeSet;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 
-/** Describes what workers and quotas lack for a ready task. */
+/** Explains why no worker or quota can accommodate a ready task. */
 public record Shortages(ReadyQueues readyQueues) {
   private static final int OBSTACLES_SHOWN_MAX = 3;
 
@@ -66,7 +66,7 @@ public record Shortages(ReadyQueues readyQueues) {
     Requirements asked = Requirements.of(run, task);
     Demand demand = new Demand(asked);
     String namespace = asked.namespace(Quotas.namespaceOf(run));
-    // One example of each obstacle.
+    // Maps each reason for rejecting a worker to one example worker.
     Map<String, WorkerId> obstacles = new TreeMap<>();
     List<WorkerSlots> tooSmall = new ArrayList<>();
     for (WorkerSlots worker : readyQueues.workers()) {

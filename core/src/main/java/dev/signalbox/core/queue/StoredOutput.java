@@ -15,9 +15,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The size of each namespace's finished runs. It adds up what attempts have reported, so it does
- * not depend on where the files are, or on how many copies they have. Runs that end within an hour
- * share a period, and expire together.
+ * The output size of each namespace's finished runs. It sums what attempts have reported, so it
+ * does not depend on where the files are, or on their copies. Runs are grouped into one-hour
+ * periods by end time, and each period expires as a whole.
  */
 public final class StoredOutput {
   private static final long PERIOD_MS = 3_600_000;
@@ -34,8 +34,8 @@ public final class StoredOutput {
 
   /**
    * The leader's report of which stored output remains after retention.
-   * @param untilMs the periods that have ended by then no longer count
-   * @param retained by namespace, the bytes of the runs that outlive their periods
+   * @param untilMs one-hour periods of output that ended by this time no longer count
+   * @param retained each namespace's bytes from those periods that retention has kept
    */
   public record Expiry(long untilMs, SortedMap<String, Long> retained) {
     public Expiry {
@@ -57,7 +57,7 @@ public final class StoredOutput {
     }
   }
 
-  /** The logs, results and artifacts of the run's finished attempts. */
+  /** The total size of the logs, results and artifacts of the run's finished attempts. */
   public static long bytesOf(Run run) {
     long bytes = 0;
     for (int task = 0; task < run.tasks().size(); task++) {
@@ -104,7 +104,8 @@ public final class StoredOutput {
   }
 
   /**
-   * The end of the last period that has expired, or that ended before the time; 0 if there is none.
+   * The time up to which output can expire: the latest period end before {@code beforeMs}, but at
+   * least the previous expiry time (initially 0).
    */
   public long expiredUntilMs(long beforeMs) {
     return periods.values().stream()
@@ -113,7 +114,9 @@ public final class StoredOutput {
         .reduce(expiredUntilMs, Math::max);
   }
 
-  /** By namespace, the start of the first period that outlasts the time. */
+  /**
+   * Each namespace's earliest run end time that still counts after an expiry at {@code untilMs}.
+   */
   public Map<String, Long> countedFromMs(long untilMs) {
     Map<String, Long> starts = new TreeMap<>();
     periods.forEach(

@@ -22,7 +22,7 @@ public final class WorkerAccess {
 
   private final AuthState auth;
 
-  /** By label, the namespaces that have reserved it. */
+  /** Maps a worker label to the namespaces that have reserved such workers. */
   private final Map<String, List<String>> reservations = new TreeMap<>();
 
   private final SortedSet<Capability> wanted = new TreeSet<>();
@@ -99,8 +99,7 @@ public final class WorkerAccess {
 
   /**
    * Why the worker cannot take a task of the namespace.
-   *
-   * @param engine as in {@link Requirements}
+   * @param engine how the task runs, such as {@code docker}; empty if it needs no engine
    */
   public Optional<String> obstacle(String namespace, String engine, WorkerSlots worker) {
     if (!hasPolicies()) {

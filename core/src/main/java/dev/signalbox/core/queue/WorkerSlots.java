@@ -16,7 +16,6 @@ public final class WorkerSlots {
   private int taken;
   private volatile Resources used = Resources.NONE;
   private long gpusHeld;
-  // These fields are volatile because other threads read them.
   private volatile int slots;
   private volatile SortedSet<String> labels = Collections.emptySortedSet();
   private volatile Capabilities capabilities = Capabilities.NONE;

@@ -209,7 +209,7 @@ public final class Reasons {
     }
   }
 
-  /** The pool or other limit that has no room for the task. */
+  /** Describes the quota, pool or other limit that blocks the task. */
   private Optional<String> limit(int task) {
     return shortages
         .overQuota(run, task)

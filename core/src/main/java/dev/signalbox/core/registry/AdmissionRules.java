@@ -5,7 +5,7 @@ import dev.signalbox.core.run.Submission;
 
 /** Rules for accepting runs and changes of jobs. */
 public class AdmissionRules {
-  /** The submission as the state reads it from the log. */
+  /** A hook for older feature levels to adjust a submission that is read from the log. */
   public Submission asRead(Submission submission) {
     return submission;
   }
@@ -22,17 +22,17 @@ public class AdmissionRules {
     return true;
   }
 
-  /** Whether downstream jobs stop waiting for the tick of a replaced run. */
+  /** Whether downstream jobs stop waiting for a scheduled run that a newer one has replaced. */
   public boolean skipsReplacedTicks() {
     return true;
   }
 
-  /** Whether a webhook's body stops identifying a repeat when its run ends. */
+  /** Whether webhooks with an identical body count as duplicates only until the run ends. */
   public boolean forgetsWebhookBodies() {
     return true;
   }
 
-  /** Whether renaming a task is rejected while a live run uses its state. */
+  /** Whether renaming a task is rejected while a live run uses its stored values. */
   public boolean guardsRenamedState() {
     return true;
   }

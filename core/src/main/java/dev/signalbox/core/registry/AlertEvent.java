@@ -36,7 +36,7 @@ public enum AlertEvent {
             && subscribed.contains(FAILURE));
   }
 
-  /** The feature that has added the event, if level 2 did not have it. */
+  /** The feature that introduced this event; empty for the original events. */
   public Optional<Feature> feature() {
     return switch (this) {
       case FAILURE, RECOVERY, SUCCESS, LATE -> Optional.empty();
@@ -56,7 +56,6 @@ public enum AlertEvent {
     return Arrays.stream(values()).filter(event -> event.word().equals(word)).findFirst();
   }
 
-  /** The spellings of all events, for messages. */
   public static List<String> words() {
     return Arrays.stream(values()).map(AlertEvent::word).toList();
   }

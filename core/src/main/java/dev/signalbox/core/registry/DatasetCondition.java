@@ -60,7 +60,7 @@ public record DatasetCondition(String dataset, boolean all, List<DatasetConditio
         : List.of(dataset);
   }
 
-  /** The condition that an update of this dataset must meet, without the alternatives to it. */
+  /** This condition without the "any" branches that do not contain the updated dataset. */
   public DatasetCondition through(String updated) {
     return datasets().contains(updated)
         ? new DatasetCondition(

@@ -32,7 +32,7 @@ public record DatasetEdge(String job, String task, String dataset, Kind kind, bo
     }
   }
 
-  /** The edges of a job's tasks. */
+  /** The datasets that a job's tasks read, produce or wait for. */
   public static List<DatasetEdge> of(JobSpec job) {
     List<DatasetEdge> edges = new ArrayList<>();
     for (TaskSpec task : job.tasks()) {
@@ -71,7 +71,7 @@ public record DatasetEdge(String job, String task, String dataset, Kind kind, bo
         .toList();
   }
 
-  /** The edges of a job's top-level keys. */
+  /** The datasets in a job's {@code on}, {@code after} and {@code freshness} keys. */
   public static List<DatasetEdge> of(String job, JobDatasets keys) {
     if (keys.equals(JobDatasets.NONE)) {
       return List.of();

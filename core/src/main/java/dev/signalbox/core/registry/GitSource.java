@@ -8,10 +8,11 @@ import dev.signalbox.core.level.Feature;
 import java.util.Optional;
 
 /**
- * Where a version of a job was deployed from.
- * @param sync the full name of the {@link GitSync}'s job
- * @param run the number of the sync's run
- * @param fence the fence of that run's attempt, which must be live when the change is applied
+ * The git commit that a job version was deployed from.
+ * @param sync the full name of the {@link GitSync} job that deployed it
+ * @param run the number of that job's run
+ * @param fence the fencing token of that run's attempt, which must be live when the change is
+ * applied
  * @param repository the sync's repository at that time; empty before feature level 5, like the ref
  */
 public record GitSource(

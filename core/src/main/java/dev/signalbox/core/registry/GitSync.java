@@ -10,14 +10,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What a sync deploys. A sync is a job whose only task has the command {@code [signalbox-sync, URL,
- * REF, PATH]}. The task packs the jobs of a commit, and its server applies them (adr 32).
+ * A git location that jobs are deployed from. A sync is a job whose only task has the command
+ * {@code [signalbox-sync, URL, REF, PATH]}. The task packs the jobs of a commit, and its server
+ * applies them (adr 32).
  */
 public record GitSync(String url, String ref, String path) {
   /** The task's artifact: a directory with {@link #REQUEST}, and archives named by their hashes. */
   public static final String PACK = "pack";
 
-  /** An ApplyJobsRequest. It is absent if the commit has been applied before. */
+  /** The file with an ApplyJobsRequest. It is absent if the commit was already applied. */
   public static final String REQUEST = PACK + "/request";
 
   /** The task's output with the commit's hash. */
@@ -49,7 +50,7 @@ public record GitSync(String url, String ref, String path) {
     return job.tasks().stream().anyMatch(GitSync::isTask);
   }
 
-  /** Empty unless the job has the form of a sync. */
+  /** Empty unless the job's only task is a git sync. */
   public static Optional<GitSync> of(JobSpec job) {
     return job.tasks().size() == 1
             && job.tasks().getFirst().action() instanceof Action.Sync(List<String> arguments)

@@ -54,7 +54,6 @@ public final class JobCodec {
 
   private static final TaggedFields.Schema SOURCE_FIELDS = new TaggedFields.Schema();
 
-  /** The {@link GitSource} of a version or a change. */
   private static final TaggedFields.Field SOURCE = SOURCE_FIELDS.field(1, Feature.GIT_SYNC);
 
   private JobCodec() {}

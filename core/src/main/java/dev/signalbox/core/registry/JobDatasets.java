@@ -5,11 +5,10 @@ import dev.signalbox.core.codec.ByteWriter;
 import java.util.List;
 
 /**
- * What a job's top-level keys say about datasets. All names are full names.
- *
- * @param trigger the datasets of {@code on}
+ * A job's dataset settings. All names include the namespace.
+ * @param trigger the datasets whose updates start the job
  * @param byWindow whether the trigger matches updates by their windows
- * @param after the datasets that its scheduled times wait for
+ * @param after the datasets that scheduled runs wait for
  */
 public record JobDatasets(
     DatasetCondition trigger, boolean byWindow, List<String> after, List<MaxAge> freshness) {

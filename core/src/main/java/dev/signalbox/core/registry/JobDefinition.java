@@ -40,13 +40,11 @@ public record JobDefinition(
     return new JobDefinition(spec, priority, schedule, alerts, text, directory, id, metadata);
   }
 
-  /** Creates a definition without alert settings. */
   public JobDefinition(
       JobSpec spec, int priority, Schedule schedule, String text, String directory) {
     this(spec, priority, schedule, JobAlerts.NONE, text, directory);
   }
 
-  /** Creates a definition without a schedule. */
   public JobDefinition(JobSpec spec, int priority, String text, String directory) {
     this(spec, priority, Schedule.NONE, text, directory);
   }

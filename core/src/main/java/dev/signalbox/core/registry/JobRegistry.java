@@ -52,15 +52,15 @@ public final class JobRegistry implements JobLookup {
   /** The maximum number of versions retained per job. */
   public static final int VERSIONS_MAX = 20;
 
-  /** Once all older versions together exceed this size, a changed job keeps only one of its own. */
+  /** Once all jobs' old versions exceed this size, a changed job keeps only one old version. */
   private static final long OLDER_BYTES_MAX = 64 * 1024 * 1024;
 
   /**
    * Secondary indexes, which are usually small.
-   * @param needs by job, the upstream jobs that it waits for
-   * @param runs by job, the jobs that its tasks call
+   * @param needs the upstream jobs that each job waits for
+   * @param runs the jobs that each job's tasks call
    * @param listening the jobs that events start
-   * @param renamed the current names by the former ones
+   * @param renamed maps former job names to current ones
    */
   private record Indexes(
       Set<String> paused,
@@ -101,7 +101,7 @@ public final class JobRegistry implements JobLookup {
         .toList();
   }
 
-  /** The name that a definition takes over: its {@code renamed-from}, if it is new. */
+  /** The job's {@code renamed-from} name, unless its new name is already registered. */
   public Optional<String> replacedBy(JobDefinition definition) {
     return Optional.of(definition.metadata().renamedFrom())
         .filter(old -> !old.isEmpty() && byName.get(definition.spec().name()) == null);
@@ -124,12 +124,10 @@ public final class JobRegistry implements JobLookup {
     return marked.needs().getOrDefault(job, List.of());
   }
 
-  /** The jobs that a job's tasks run. */
   public List<String> nestedJobs(String job) {
     return marked.runs().getOrDefault(job, List.of());
   }
 
-  /** The datasets that the jobs name. */
   public DatasetGraph datasets() {
     return marked.datasets();
   }
@@ -144,7 +142,7 @@ public final class JobRegistry implements JobLookup {
     return Collections.unmodifiableSet(marked.needs().keySet());
   }
 
-  /** The jobs that name the event in {@code on}. */
+  /** The jobs that the event triggers. */
   public List<RegisteredJob> listeningTo(String event) {
     return marked.listening().stream()
         .flatMap(name -> get(name).stream())
@@ -199,7 +197,7 @@ public final class JobRegistry implements JobLookup {
     return marked.paused().contains(name);
   }
 
-  /** Whether the job is registered with this paused state and these limits already. */
+  /** Whether the job's paused flag and run limits are unchanged from its registered version. */
   public boolean placesRunsAs(RegisteredJob job) {
     return get(job.name())
         .filter(now -> now.paused() == job.paused() && now.limits().equals(job.limits()))

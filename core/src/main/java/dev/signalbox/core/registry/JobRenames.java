@@ -16,7 +16,7 @@ public final class JobRenames {
   private JobRenames() {}
 
   /**
-   * Why a rename cannot be applied now, such as a live run that uses task state by the old name.
+   * Why a rename cannot be applied now, such as a live run that stores values under the old name.
    */
   public static Optional<String> problem(RegistryView state, List<JobChange> changes) {
     Set<String> gone = new TreeSet<>();
@@ -47,7 +47,7 @@ public final class JobRenames {
     return Optional.empty();
   }
 
-  /** Whether a task of an older version may keep state under a name that the job has replaced. */
+  /** Whether a task of the older version may store values under a name that was since changed. */
   public static boolean usesOldState(JobSpec older, TaskRenames renames) {
     return older.tasks().stream()
         .filter(

@@ -39,7 +39,6 @@ final class PackedSpec {
     return name;
   }
 
-  /** The jobs that its tasks run. */
   List<String> nestedJobs() {
     return nestedJobs;
   }

@@ -66,7 +66,7 @@ public record RegisteredJob(
     return packed.size();
   }
 
-  /** The size charged to the state budget, including the job's plan, last result and lineage. */
+  /** The job's estimated memory, including its schedule state, last result and dataset edges. */
   public long heapBytes() {
     long bytes = JOB_BYTES + packed.size() + EDGE_BYTES * packed.edges().size();
     bytes += schedule.calendar().holidays().bytes() + HeapSize.of(metadata.description());
@@ -121,8 +121,8 @@ public record RegisteredJob(
   }
 
   /**
-   * Also compares the source. A git sync adopts an equal job as a new version, so that it can
-   * delete the job later.
+   * Whether the definition and its git source are unchanged. A git sync registers an otherwise
+   * equal job as a new version, so that it owns the job and can delete it later.
    */
   public boolean is(JobDefinition definition, GitSource from) {
     return is(definition) && (from.isNone() || from.hasDeployed(latest().source()));
@@ -151,7 +151,6 @@ public record RegisteredJob(
             packed, priority, schedule, alerts, metadata.withFormerNames(names), paused, versions);
   }
 
-  /** Returns a copy with {@code change} applied to the assets of each version. */
   public RegisteredJob withAssets(UnaryOperator<Assets> change) {
     if (versions.stream().allMatch(version -> version.assets().isNone())) {
       return this;

@@ -8,7 +8,6 @@ import dev.signalbox.core.machine.Command;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Changes of registered jobs. */
 public sealed interface RegistryCommand extends Command {
   /** Creates, updates and deletes jobs atomically. */
   record ChangeJobs(List<JobChange> changes, String author) implements RegistryCommand {
@@ -35,7 +34,7 @@ public sealed interface RegistryCommand extends Command {
     }
   }
 
-  /** Pauses or resumes a job. With {@code skipMissed}, a resumed job skips its missed ticks. */
+  /** Pauses or resumes a job. With {@code skipMissed}, runs missed during the pause are skipped. */
   record PauseJob(String job, boolean paused, boolean skipMissed) implements RegistryCommand {
     private static final int TAG = 15;
     private static final int RESUME_SKIPPING = 49;

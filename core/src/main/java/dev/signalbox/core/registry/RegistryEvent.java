@@ -3,9 +3,7 @@ package dev.signalbox.core.registry;
 import dev.signalbox.core.machine.Event;
 import java.util.List;
 
-/** Changes of registered jobs. */
 public sealed interface RegistryEvent extends Event {
-  /** The listed jobs were created or updated, and the listed names were deleted. */
   record JobsChanged(List<RegisteredJob> jobs, List<String> gone) implements RegistryEvent {}
 
   /** A job is about to be created that continues the schedule and the results of another. */

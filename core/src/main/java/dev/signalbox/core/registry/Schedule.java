@@ -44,20 +44,20 @@ public record Schedule(
   /** The maximum number of excluded days. */
   public static final int EXCEPT_MAX = 1_000;
 
-  /** A tick counts as missed only once it is this late. */
+  /** A scheduled time counts as missed only once it is this late. */
   public static final long LATE_MS = 60_000;
 
   /** No schedule: the job runs only on request. */
   public static final Schedule NONE =
       new Schedule(List.of(), 0, "UTC", 0, Long.MAX_VALUE, CatchUp.LATEST, 0, Overlap.QUEUE);
 
-  /** Which ticks to run after an outage or a pause. Ordinals are part of the disk format. */
+  /** Which missed runs to start after an outage or pause. Ordinals are part of the disk format. */
   public enum CatchUp {
-    /** Only the newest missed tick runs. */
+    /** Starts only the newest missed run. */
     LATEST,
     ALL,
     NONE,
-    /** The missed ticks that are at most {@code catchUpMs} old run. */
+    /** Starts the missed runs that are at most {@code catchUpMs} old. */
     WITHIN
   }
 
@@ -65,7 +65,7 @@ public record Schedule(
   public enum Overlap {
     /** The next run begins when the last one has ended. */
     QUEUE,
-    /** The new tick is skipped. */
+    /** The new run is skipped. */
     SKIP,
     /** The previous run is cancelled. */
     CANCEL,
@@ -88,7 +88,9 @@ public record Schedule(
     except = List.copyOf(except);
   }
 
-  /** Creates a schedule without upstream jobs, whose windows reach back to the previous tick. */
+  /**
+   * Creates a schedule without upstream jobs. Each window starts at the previous scheduled time.
+   */
   public Schedule(
       List<String> cron,
       long everyMs,
@@ -139,7 +141,6 @@ public record Schedule(
         backfillStartMs);
   }
 
-  /** Returns a copy with these excluded days and this jitter. */
   public Schedule withExceptAndJitter(List<String> exceptDays, long otherJitterMs) {
     return new Schedule(
         cron,
@@ -161,7 +162,6 @@ public record Schedule(
         backfillStartMs);
   }
 
-  /** Returns a copy with an event that starts the job. */
   public Schedule startedBy(OnEvent event) {
     return new Schedule(
         cron,
@@ -183,7 +183,7 @@ public record Schedule(
         backfillStartMs);
   }
 
-  /** Removes the start time, except from a fixed interval, whose ticks are counted from it. */
+  /** Removes the start time, unless the schedule is a fixed interval that counts from it. */
   public Schedule withoutStart() {
     return everyMs > 0
         ? this
@@ -218,7 +218,7 @@ public record Schedule(
     if (backfillStartMs < 0 || backfillStartMs >= startMs) {
       return this;
     }
-    // Move a fixed interval's start by whole intervals, so that its ticks stay the same.
+    // Move the start by whole intervals, so that the scheduled times stay the same.
     long firstMs =
         everyMs > 0 ? backfillStartMs + (startMs - backfillStartMs) % everyMs : backfillStartMs;
     return new Schedule(

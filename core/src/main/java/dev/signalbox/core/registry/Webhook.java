@@ -9,14 +9,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * How another system's notifications start a job. A source of a value is a JSON pointer, or {@code
- * header:NAME}.
- *
+ * How another system's notifications start a job. Values are located by a JSON pointer into the
+ * body, or by {@code header:NAME}.
  * @param secret the name of a secret in the job's namespace
  * @param header a further header that may have the token or signature, in lower case; may be empty
- * @param params the sources of parameters, by name
- * @param id the source of a delivery's id; empty for the usual headers
- * @param rate of deliveries, such as 600/m
+ * @param params where to find each parameter
+ * @param id where to find a delivery's id; empty for the usual headers
+ * @param rate the rate limit for deliveries, such as 600/m
  */
 public record Webhook(
     String secret,
@@ -41,7 +40,7 @@ public record Webhook(
     params = Bounds.copy(params);
   }
 
-  /** The header that a source names, in lower case; empty for a pointer. */
+  /** The lower-case NAME of {@code header:NAME}; empty for a JSON pointer. */
   public static Optional<String> headerOf(String source) {
     return source.startsWith(HEADER)
         ? Optional.of(source.substring(HEADER.length()).toLowerCase(Locale.ROOT))

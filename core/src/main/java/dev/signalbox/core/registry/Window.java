@@ -16,9 +16,9 @@ public record Window(Model model, CalendarSpan size, CalendarSpan shift, Unit tr
     TICKS,
     /** On the calendar of the schedule's time zone. */
     CALENDAR,
-    /** As Optimus does for specifications of version 1: a month has 30 days. */
+    /** Matches version 1 job specs of the Optimus scheduler: a month has 30 days. */
     OPTIMUS_1,
-    /** As Optimus does for specifications of version 2: in UTC, with calendar months. */
+    /** Matches version 2 job specs of the Optimus scheduler: UTC, with calendar months. */
     OPTIMUS_2
   }
 

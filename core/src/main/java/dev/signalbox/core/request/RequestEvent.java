@@ -2,7 +2,6 @@ package dev.signalbox.core.request;
 
 import dev.signalbox.core.machine.Event;
 
-/** Changes of the request ids that the state remembers. */
 public sealed interface RequestEvent extends Event {
   /** The request ids whose retention had ended by this time have expired. */
   record RequestsForgotten(long nowMs) implements RequestEvent {}

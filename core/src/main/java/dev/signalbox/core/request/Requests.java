@@ -21,7 +21,6 @@ import java.util.Optional;
  * needs it only for minutes, so those ids expire early when there are very many.
  */
 public final class Requests {
-  /** How long a request id is remembered. */
   public static final long REMEMBERED_MS = 24L * 3600 * 1000;
 
   /** How long an id that starts with {@link #OF_ONE_CALL} is remembered if it expires early. */
@@ -37,7 +36,7 @@ public final class Requests {
   /** The most ids in each ring. Further requests are rejected, so that no id is evicted. */
   public static final int COUNT_MAX = 2_000_000;
 
-  /** Twice an id's size, because a ring doubles when it grows. */
+  /** The memory charged per id: twice its size, because the ring buffer grows by doubling. */
   private static final long ENTRY_BYTES = 104;
 
   private final RequestRing ofTheDay = new RequestRing(REMEMBERED_MS);
@@ -163,7 +162,6 @@ public final class Requests {
     return ByteBuffer.wrap(Hashes.sha256().digest(requestId.getBytes(StandardCharsets.UTF_8)));
   }
 
-  /** Removes the expired request ids. */
   public static void expire(Step<? extends RequestView> step) {
     if (step.state().requests().anyOld(step.state().timeMs())) {
       step.emit(new RequestEvent.RequestsForgotten(step.state().timeMs()));

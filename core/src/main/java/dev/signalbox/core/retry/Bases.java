@@ -25,7 +25,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Computes the {@link Basis} of the tasks of one run. */
+/** Hashes each task's definition and inputs, so that a retry can detect changes. */
 final class Bases {
   /** The values of a job or a nested job, and a hash of its parameters. */
   record Scope(Map<String, String> params, Map<String, String> variables, long hash) {
@@ -62,7 +62,7 @@ final class Bases {
         run.taskSpec(task).parent(), _ -> Scope.of(run.parameters(task)));
   }
 
-  /** The conditions for reusing the task's result; null if the feature level cannot store them. */
+  /** The input hashes to store with a reusable result; null at older feature levels. */
   Reuse.@Nullable Terms terms(Run run, int task) {
     return context.rules().recovery().rechecksResults() ? new Reuse.Terms(of(run, task)) : null;
   }
@@ -111,7 +111,7 @@ final class Bases {
             .with(TaskOption.STATE_KEY, task.get(TaskOption.STATE_KEY)));
   }
 
-  /** Hashes the task's definition and variables, on which a downstream approval is based. */
+  /** Hashes the task's definition and variables. A change invalidates downstream approvals. */
   private String fingerprint(Run run, int task) {
     return fingerprints.computeIfAbsent(
         task, _ -> definition(run, task) + " " + hashOf(variables(run, task)));

@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A retry of some child tasks, such as dbt models. Their task runs again, with a list of the
+ * A retry of some child tasks, such as dbt models. Their parent task runs again, with a list of the
  * children to reuse or leave out.
  * @param chosen empty if the retry names no child
  * @param downstream whether to also run their downstream children and all unfinished ones
@@ -31,7 +31,7 @@ public record ChildTaskRetry(Run before, List<ChildTasks.Found> chosen, boolean 
         downstream);
   }
 
-  /** The tasks of the chosen children. */
+  /** The parent tasks of the selected child tasks. */
   public List<String> tasks() {
     return chosen.stream().map(each -> before.taskSpec(each.task()).name()).distinct().toList();
   }
@@ -44,8 +44,8 @@ public record ChildTaskRetry(Run before, List<ChildTasks.Found> chosen, boolean 
   }
 
   /**
-   * Replaces each chosen task in the plan with its children that will run. More children may run if
-   * the project was edited.
+   * Replaces each parent task in the list with its child tasks that will run. More may run if the
+   * dbt project was edited.
    */
   public List<String> inPlaceOfTask(List<String> planned) {
     return planned.stream()

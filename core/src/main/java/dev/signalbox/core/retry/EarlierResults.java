@@ -40,7 +40,7 @@ import java.util.stream.Stream;
 final class EarlierResults {
   private final Map<String, Reuse.Result> results = new TreeMap<>();
 
-  /** The task specs as they ran; for an expanded task, as it was submitted. */
+  /** The task specs as they ran, by current name. */
   private final Map<String, TaskSpec> specs = new TreeMap<>();
 
   /** The names of all tasks and loops, except for those in {@link #added}. */
@@ -54,16 +54,16 @@ final class EarlierResults {
   private final Map<String, String> items = new TreeMap<>();
   private final Set<String> leftOut = new TreeSet<>();
 
-  /** By task, the loop items among its needs. */
+  /** Maps each task to the loop items that it depends on. */
   private final Map<String, List<String>> neededItems = new TreeMap<>();
 
-  /** The names of the items that have results, by their identity. */
+  /** The names of the tasks with results, keyed by {@link #identity}, which ignores loop order. */
   private final Map<String, List<String>> itemNames = new TreeMap<>();
 
-  /** The name that each task had, by its identity. */
+  /** Each task's name in the earlier run, keyed by {@link #identity}. */
   private final Map<String, String> formerNames = new TreeMap<>();
 
-  /** Skipped tasks that were rerun without an outcome. Downstream results still assume the skip. */
+  /** Skipped tasks whose rerun did not finish. Downstream results still assume the skip. */
   private final Set<String> rechecked = new TreeSet<>();
 
   /** The parameters and variables that each task could read. */
@@ -74,8 +74,9 @@ final class EarlierResults {
   private final boolean complete;
 
   /**
+   * Collects the results of earlier runs.
    * @param runs the retried run. If it covers only part of its job, the runs that it retried
-   *     follow, newest first. Empty if the new run is not a retry
+   * follow, newest first. Empty if the new run is not a retry
    * @param next the job of the new run, whose task names this class uses
    */
   EarlierResults(List<Run> runs, JobSpec next, RunContext context) {
@@ -126,7 +127,7 @@ final class EarlierResults {
     return name.equals(task) || run.spec().indexOf(name) < 0 ? name : task;
   }
 
-  /** Inherits a reused result, even if a failed or cancelled run has not reached its task. */
+  /** Carries over a result that the run planned to reuse, even if it ended before that task. */
   private void inherit(Run run, String task, Reuse.Result result, Bases bases) {
     String name = nameNow(run, task);
     int index = run.spec().indexOf(task);
@@ -177,7 +178,7 @@ final class EarlierResults {
     }
   }
 
-  /** How a task's outcome can be reused; empty if the task is decided again. */
+  /** The kind of the task's reusable outcome; empty if the retry must evaluate the task again. */
   private Optional<Reuse.Kind> kind(Run run, int task) {
     Task ended = run.task(task);
     if (ended.state() == TaskState.SUCCEEDED) {
@@ -186,7 +187,7 @@ final class EarlierResults {
     if (ended.state() == TaskState.FAILED && !run.failsRun(task) && hasContinued(run, task)) {
       return Optional.of(Reuse.Kind.FAILED);
     }
-    // Skips by a trigger rule or condition are decided again, except for conditions on task state.
+    // A retry re-evaluates skips by a trigger rule or condition, unless they used stored values.
     if (ended.state() != TaskState.SKIPPED
         || (ended.firstStored() == null
             && !(Triggers.of(run, task, context) instanceof Triggers.Verdict.Start))) {
@@ -243,7 +244,7 @@ final class EarlierResults {
     return specs.isEmpty();
   }
 
-  /** A task's name without the positions of its items, which a changed list shifts. */
+  /** A task key that survives reordering a loop: the name without indexes, plus the item's hash. */
   private static String identity(String name, String item) {
     return item.isEmpty() ? name : name.replaceAll("\\.[0-9]+(?=\\.|$)", ".") + " " + item;
   }
@@ -280,7 +281,7 @@ final class EarlierResults {
     TaskSpec spec = run.taskSpec(task);
     List<String> names =
         itemNames.getOrDefault(identity(spec.name(), ItemHash.of(run, task)), List.of());
-    // A nested job's artifacts refer to each other by task name, so another item cannot reuse them.
+    // A nested job's artifacts are tied to task names, so a moved loop item cannot reuse them.
     Optional<String> source =
         Optional.of(spec.name())
             .filter(names::contains)
@@ -301,13 +302,16 @@ final class EarlierResults {
     return Optional.ofNullable(specs.get(task));
   }
 
-  /** Whether a task with this lineage is new or was only repeated; see {@link Reuse#added}. */
+  /**
+   * Whether the task is new to the job, or was rerun only because other tasks needed it. {@code
+   * lineage} is its name, then those of its enclosing loops and nested jobs.
+   */
   boolean isAdded(List<String> lineage) {
     return added.contains(lineage.getFirst())
         || (!isEmpty() && lineage.stream().noneMatch(known::contains));
   }
 
-  /** Refuses to reuse tasks whose updates wait for checks that the next job no longer has. */
+  /** The errors for reused tasks whose dataset updates wait for checks that the job has dropped. */
   List<String> lostChecks(List<String> reused, JobSpec next) {
     return reused.stream()
         .flatMap(name -> spec(name + CheckedTasks.SUFFIX).stream())
@@ -323,7 +327,7 @@ final class EarlierResults {
         .toList();
   }
 
-  /** Whether the retried run has done all work of its job. */
+  /** Whether the retried run succeeded and left out no tasks. */
   boolean isComplete() {
     return complete;
   }
@@ -343,7 +347,7 @@ final class EarlierResults {
     return Optional.ofNullable(scopes.get(task));
   }
 
-  /** The name of a task in the retried run. It differs after a rename, or if its item has moved. */
+  /** The task's name in the retried run. It differs after a rename, or if a loop was reordered. */
   String formerName(Run run, int task) {
     String name = run.taskSpec(task).name();
     String item = ItemHash.of(run, task);
@@ -361,7 +365,7 @@ final class EarlierResults {
     return finished.contains(task) || results.containsKey(task);
   }
 
-  /** The progress that a dbt task needs even if it reruns all nodes, such as missing batches. */
+  /** The saved progress, such as missing batches, that a dbt task needs even on a full rerun. */
   Optional<String> progressOf(TaskSpec task) {
     return Optional.ofNullable(checkpoints.get(task.name()))
         .filter(_ -> task.action() instanceof Action.Dbt)

@@ -15,9 +15,12 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Finds the inputs that the tasks of a trial run would be missing. */
+/** Finds the task outputs and artifacts that a planned retry would be missing. */
 final class MissingInputs {
-  /** By task index, a task at or upstream of it whose declared artifacts this run will not have. */
+  /**
+   * Maps a task's index to the name of a task whose artifacts will be missing: either the task
+   * itself or one upstream.
+   */
   private final Map<Integer, String> lacking = new TreeMap<>();
 
   void lacksArtifacts(Run trial, int task) {
@@ -46,7 +49,7 @@ final class MissingInputs {
     TaskSpec unconditional = spec.withWhen(Trigger.SUCCESS);
     for (String name : Artifacts.outputsReadBy(unconditional)) {
       int source = trial.spec().indexOf(nested + ValueNames.taskOf(name));
-      // SQL reads a missing output as NULL, and may expect that of a task that has run.
+      // SQL reads a missing output as NULL, which is acceptable unless its task was left out.
       boolean required =
           source >= 0
               && (References.required(unconditional).contains(name)

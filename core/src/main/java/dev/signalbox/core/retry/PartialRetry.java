@@ -97,7 +97,7 @@ public final class PartialRetry {
     return rerun.left(job);
   }
 
-  /** Whether the run's work is complete once this part of it has succeeded. */
+  /** Whether {@code part} covers all of the run's unfinished tasks. */
   public static boolean completes(Run run, JobSpec part) {
     return leftOut(run, part).isEmpty();
   }
@@ -204,7 +204,7 @@ public final class PartialRetry {
           .flatMap(attempt -> attempt.values().text(SqlSteps.RESUME_VALUE))
           .ifPresent(statement -> env.put(SqlSteps.FROM_VARIABLE, statement));
     } else {
-      // Its dependencies run again and may produce different data, so it starts over.
+      // The task's dependencies rerun and may produce different data, so start over.
       env.remove(SqlSteps.FROM_VARIABLE);
     }
     return task.withEnv(env);
@@ -264,7 +264,7 @@ public final class PartialRetry {
             .toList());
   }
 
-  /** Propagates "idle" or "again" from the task's dependencies; returns whether that was new. */
+  /** Marks the task as skipped or rerun, based on its dependencies. Returns true on a change. */
   private boolean follows(TaskSpec task) {
     if (task.when().rule() == TriggerRule.ALL_SUCCEEDED
         && task.needs().stream().anyMatch(idle::contains)) {

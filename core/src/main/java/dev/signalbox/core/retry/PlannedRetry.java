@@ -22,9 +22,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A retry that is ready to be submitted. In every form of retry, a rerun task reads the same
- * initial task state as before, such as the old watermark. An approval or skip is reused only if
- * its inputs are unchanged.
+ * A retry that is ready to be submitted. A rerun task always starts from the same stored values as
+ * before, such as the old watermark. An approval or skip is reused only if its inputs are
+ * unchanged.
  * @param conflict why another retry of the same run forbids this one; empty if none does
  */
 public record PlannedRetry(Submission submission, Plan plan, String conflict) {
@@ -75,7 +75,7 @@ public record PlannedRetry(Submission submission, Plan plan, String conflict) {
         selection.tasks().isEmpty() ? conflict : "");
   }
 
-  /** Completes a {@link PartialRetry}, which has only the tasks that run again. */
+  /** Adds the earlier runs' saved progress to a retry that has only the rerun tasks. */
   public static Submission ofExpandedTasks(
       Submission next,
       RetryFamily family,
@@ -99,7 +99,7 @@ public record PlannedRetry(Submission submission, Plan plan, String conflict) {
             new RetryWarnings(family, base, trial));
   }
 
-  /** The unfinished retry that a {@link PartialRetry} of the retried run would ignore. */
+  /** The latest unsuccessful retry of the same run, whose progress a partial retry would lose. */
   public static Optional<RunId> continuation(
       Submission next, RetryFamily family, Selection selection) {
     return Optional.of(family.base(next, selection).id())

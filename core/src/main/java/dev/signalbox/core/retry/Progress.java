@@ -22,14 +22,14 @@ import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 
 /**
- * Gives a retry the progress of earlier runs that is not a result: task state and append markers.
+ * Passes saved progress to a retry: the values that tasks store between runs, and the ids of table
+ * appends that may already have committed.
  */
 record Progress(
     RetryFamily family, Run base, RetryPlanner.Trial trial, RunContext context, TaskStates states) {
   /**
-   * Returns the retry with its {@link Carryover}.
-   *
-   * @param formerNames gives the name that a task of the trial run had in the base
+   * Returns the retry with the earlier runs' saved progress attached.
+   * @param formerNames gives a task's name in the run that the retry continues
    */
   Submission addTo(
       Submission retry,
@@ -64,8 +64,8 @@ record Progress(
   }
 
   /**
-   * The task state keys that unrelated runs have changed since the first run. Includes those found
-   * by earlier retries, whose own writes hide the unrelated run's.
+   * The keys of stored task values that unrelated runs have changed since the original run.
+   * Includes keys found by earlier retries, whose own writes hide such changes.
    */
   private List<String> overtaken() {
     List<RunId> related = family.ids();
@@ -86,8 +86,8 @@ record Progress(
   }
 
   /**
-   * The task state keys that this run must not update, so that a watermark does not pass data that
-   * omitted tasks never get. Retries of failed runs are exempt, because the failure stays
+   * The keys of stored task values that this run must not update, so that a watermark does not pass
+   * data that omitted tasks never get. Retries of failed runs are exempt, because the failure stays
    * unresolved until those tasks have run.
    * @param isRetry false for a run that only takes its inputs from an earlier one
    */
@@ -105,7 +105,8 @@ record Progress(
   }
 
   /**
-   * The append ids to inherit. An id is dropped if upstream work reruns, as the rows may change.
+   * The ids that keep the retry from appending the same rows to a table twice. An id is dropped if
+   * parameters change or upstream tasks rerun, because the rows may differ.
    */
   private Map<String, String> appends(
       IntPredicate continues,

@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Whether later runs have resolved a run's failure. Only this class decides that, however the runs
  * were started.
- * @param repairedBy the first run that completed its work; null while a resource is unreleased
- * @param supersededBy otherwise, the latest run for the same work that was not cancelled
- * @param unreleased the teardowns that have not released the run's resources
+ * @param repairedBy the first successful run for the same data; null while a resource is unreleased
+ * @param supersededBy otherwise, the latest run for the same data that was not cancelled
+ * @param unreleased the teardown tasks that have not released the run's resources
  * @param unresolved whether the failure still needs attention
  */
 public record Repair(
@@ -34,8 +34,7 @@ public record Repair(
   }
 
   /**
-   * Decides for one run.
-   *
+   * Determines whether later runs have resolved this run's failure.
    * @param later the later runs of its job, oldest first. Only the needed ones are consumed
    */
   public static Repair of(Work run, Iterator<Work> later) {
@@ -71,7 +70,7 @@ public record Repair(
         null, latest, Teardowns.names(open), abandoned || (hasFailed(run) && !open.isEmpty()));
   }
 
-  /** The causes of the runs that can repair this one. */
+  /** The ways in which a run that resolves this failure can have been started. */
   public static Set<Cause> causes(Work run) {
     Set<Cause> causes = EnumSet.complementOf(EnumSet.of(Cause.SESSION));
     // Skip scheduled runs, by far the most numerous: the schedule never runs a time twice.
@@ -86,17 +85,17 @@ public record Repair(
     return run.state() == RunState.FAILED || run.state() == RunState.CANCELLED;
   }
 
-  /** Whether the retry's parameters select different task state, so it misses the failed data. */
+  /** Whether the retry's parameters select other stored values, so it misses the failed data. */
   private static boolean hasOtherState(Work retry, Work failed) {
     return retry.purpose().inputs() != failed.purpose().inputs()
         && !retry.effects().started().containsAll(failed.effects().advanced());
   }
 
-  /** Whether a run that is not a retry of the failed one does the same work. */
+  /** Whether a run that is not a retry processes the same data as the failed one. */
   private static boolean repeats(Work later, Work failed) {
     Work.Purpose now = later.purpose();
     Work.Purpose then = failed.purpose();
-    // A run that starts from the task state that the failed run advanced skips that run's data.
+    // If the failed run advanced a watermark, a run that starts from there skips the failed data.
     if (then.kind() == Work.Kind.QUERY
         || now.kind() != then.kind()
         || (later.effects().declined() && !failed.effects().declined())
@@ -107,7 +106,7 @@ public record Repair(
       return true;
     }
     if (then.isNamed()) {
-      // Any run for the scheduled time completes it, as with "after" and "backfill --only".
+      // Any run for the same scheduled time counts, as it does for "after" and "backfill --only".
       boolean anyInputs =
           then.kind() == Work.Kind.REGISTERED
               && (then.inputs() == 0 || failed.cause() == Cause.BACKFILL);

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Compares the basis of each recorded result with what its task would be given in a retry. */
+/** Detects which inputs of a recorded task result would be different in a retry. */
 final class ResultChanges {
   private final EarlierResults earlier;
   private final Bases bases;
@@ -24,10 +24,10 @@ final class ResultChanges {
   }
 
   /**
-   * Adds the conditions under which this task can reuse the result.
+   * Annotates the result with the inputs that have changed since it was recorded.
    * @param upstreamChanged an upstream task has another outcome, which does not invalidate the
    * result
-   * @param whileSkipped see {@link Reuse.Terms}
+   * @param whileSkipped the upstream tasks that must stay skipped for the result to be valid
    */
   Reuse.Result withTerms(
       Reuse.Result result,
@@ -60,8 +60,9 @@ final class ResultChanges {
   }
 
   /**
-   * Whether the result is a skip or rejection whose inputs have changed. A user's decision does not
-   * depend on assets. A granted approval is requested again only if a task needs it.
+   * Whether the result is a skip or rejected approval whose inputs have changed. Changed asset
+   * files do not affect a user's decision. A granted approval is requested again only if a task
+   * needs it.
    */
   static boolean isOutdated(Reuse.Result result, TaskSpec task) {
     return switch (result.kind()) {

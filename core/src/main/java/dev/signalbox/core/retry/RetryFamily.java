@@ -18,17 +18,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A run that is retried, and the other runs that descend from the same first run. They have changed
- * the same data, so a retry must account for them.
- *
- * @param chain the retried run, as {@link EarlierResults} describes it
+ * A retried run, and the other runs that descend from the same original run. They have changed the
+ * same data, so a retry must account for them.
+ * @param chain the retried run and, if it has only part of its job, the runs that it retried
  * @param others oldest first
  */
 public record RetryFamily(List<Run> chain, List<Run> others) {
-  /** Only the first run and the latest ones are recorded with a retry. */
+  /** The most related run ids that a retry records: the original run and the latest ones. */
   private static final int IDS_MAX = 100;
 
-  /** Whether the run has done all work of its job, by itself or with reused results. */
+  /** Whether the run succeeded for its whole job, counting reused results. */
   static boolean isComplete(Run run) {
     return run.state() == RunState.SUCCEEDED
         && run.submission().origin().scope() != Origin.Scope.PART;
@@ -79,14 +78,14 @@ public record RetryFamily(List<Run> chain, List<Run> others) {
     return unknown.values().stream().filter(run -> hasSameParams(run, next)).toList();
   }
 
-  /** All runs of the family, oldest first. */
+  /** The original run and its retries, oldest first. */
   List<Run> all() {
     return Stream.concat(Stream.of(retried()), others.stream())
         .sorted(Comparator.comparing(Run::id))
         .toList();
   }
 
-  /** The ids of the family's runs, including those that retention has deleted. */
+  /** The ids of the original run and its retries, even if retention has deleted them. */
   List<RunId> ids() {
     TreeSet<RunId> ids = new TreeSet<>();
     for (Run run : all()) {

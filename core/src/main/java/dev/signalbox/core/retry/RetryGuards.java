@@ -18,11 +18,11 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 
-/**
- * What set-up tasks and approvals require of a retry. It reads the planner's finished trial run.
- */
+/** Checks a simulated retry for the set-up tasks and approvals that it needs. */
 record RetryGuards(Run trial, BitSet running, BitSet mayRun, RunContext context) {
-  /** The set-up and teardown tasks of each group in which a task runs. */
+  /**
+   * The set-up and teardown pairs that must rerun, because the set-up or a task between them may.
+   */
   Set<String> setUpsAndTeardowns() {
     TaskGraph tasks = trial.spec().tasks();
     Set<String> names = new TreeSet<>();

@@ -32,9 +32,9 @@ import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
 /**
- * Decides which results a run reuses. It makes a trial run with the ordinary rules, in which each
- * task that would start ends at once. A recorded result is reused unless a task upstream of it runs
- * again. The log stores only the plan, so these decisions need no feature level.
+ * Decides which results a retry reuses. It simulates the run (the "trial"), ending each task as
+ * soon as it would start. A recorded result is reused unless an upstream task runs again. The Raft
+ * log stores only the plan, so this logic can change without a new feature level.
  */
 public final class RetryPlanner {
   /** An id that no real run has, so an approval question that contains the run id counts as new. */
@@ -77,9 +77,9 @@ public final class RetryPlanner {
       Trial trial) {}
 
   /**
-   * The finished trial run, with sets of its tasks.
+   * The outcome of simulating the retry. The bit sets hold task indexes.
    * @param running the tasks that run or may run
-   * @param afterWork the tasks whose saved progress is invalid because upstream work reruns
+   * @param afterWork the tasks whose saved progress is invalid because upstream tasks rerun
    * @param dropped the tasks that have succeeded before, and are skipped now
    * @param changedValues the parameters and variables that differ for reused results
    */
@@ -117,9 +117,7 @@ public final class RetryPlanner {
   /** Tasks that are left out although their results are out of date. */
   private final BitSet outdated = new BitSet();
 
-  /**
-   * Tasks that do work again, and their downstream tasks. Waits and repeated set-ups do not count.
-   */
+  /** Rerun tasks that may change data (not waits or repeated set-ups), and all downstream tasks. */
   private final BitSet working = new BitSet();
 
   /** Tasks whose outcome changed without invalidating any result, and their downstream tasks. */
@@ -127,7 +125,7 @@ public final class RetryPlanner {
 
   private final BitSet dropped = new BitSet();
 
-  /** By task index, the previously skipped tasks at or upstream of it that run again. */
+  /** Maps a task's index to the previously skipped tasks that rerun: itself or upstream ones. */
   private final Map<Integer, Set<String>> rechecks = new TreeMap<>();
 
   private final ResultChanges changes;
@@ -153,9 +151,8 @@ public final class RetryPlanner {
   }
 
   /**
-   * Plans a submission that contains its whole job.
-   *
-   * @param earlier see {@link EarlierResults}
+   * Plans a retry whose submission contains the whole job.
+   * @param earlier the retried run and, if it has only part of its job, the runs that it retried
    */
   public static Plan plan(
       Submission next, List<Run> earlier, Selection selection, RunContext context) {
@@ -189,7 +186,7 @@ public final class RetryPlanner {
     }
   }
 
-  /** Tasks with a result are not listed as running, even if a rechecked skip could rerun them. */
+  /** Whether to list a task as running if a skipped upstream task reruns: only without a result. */
   private boolean mayFollowRecheck(int task) {
     return !results.containsKey(trial.taskSpec(task).name());
   }
@@ -206,7 +203,7 @@ public final class RetryPlanner {
     return result != null && ResultChanges.hasOtherBasis(result);
   }
 
-  /** The chosen tasks that depend on one that was not chosen. */
+  /** The selected tasks that must start even though one of their dependencies is not selected. */
   private Set<String> forced(JobSpec job) {
     Set<String> members = new TreeSet<>();
     new TaskGroups(job).members(chosen).forEach(task -> members.add(task.name()));
@@ -249,10 +246,10 @@ public final class RetryPlanner {
     if (spec.standsForOthers()) {
       running.set(task, running.get(task) || anyNeed(task, running));
       stale.set(task, stale.get(task) || earlier.hasLostItems(trial, task, groups));
-      // Leaving out any member skips the loop or nested job, even if that member has no work.
+      // Omitting any of its tasks skips a loop or nested job, even if that task need not run.
       blocked.set(task, needs(task).anyMatch(part -> Reuse.isLeftOut(trial, part)));
     } else if (state == TaskState.FAILED && !results.containsKey(spec.name())) {
-      // Its condition or its expansion failed. New outputs may change that.
+      // The task's condition or expansion failed in the simulation. New outputs may fix that.
       stale.set(task);
       if (!decided.get(task)) {
         decide(task);
@@ -293,7 +290,7 @@ public final class RetryPlanner {
     return names;
   }
 
-  /** Returns how the task ends in the trial; empty if it is to be expanded. */
+  /** Returns the task's simulated outcome; empty for a loop or nested job to expand first. */
   private Optional<Reuse.Result> decide(int task) {
     decided.set(task);
     TaskSpec spec = trial.taskSpec(task);
@@ -435,7 +432,7 @@ public final class RetryPlanner {
     return !earlier.isFinished(task.name()) && !isHandler(task);
   }
 
-  /** Whether the task runs only in a run that fails. The fallback of an optional task does not. */
+  /** Whether the task is a failure handler. The fallback of an optional task is not one. */
   private boolean isHandler(TaskSpec task) {
     return task.when().needsFailure()
         && task.needs().stream()

@@ -22,16 +22,16 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Decides which state each task of a retry starts from. */
+/** Decides which stored values, such as watermarks, each task of a retry starts from. */
 final class StateStarts {
   private static final Pattern OWN_OUTPUT = Pattern.compile("(\\$\\{\\s*|['\"`.])self\\.");
 
   private StateStarts() {}
 
   /**
-   * The initial task state of each task that did work in this run or its predecessors, keyed by
-   * {@link StateKey#slots}. A task that only failed has no entry: it changed nothing, and later
-   * runs did its work. A backfill has separate task state, which no other run continues.
+   * The stored values that each task started from, in this run or the runs that it retried, keyed
+   * by {@link StateKey#slots}. A task that only failed has no entry, because it changed nothing and
+   * later runs processed its data. Backfills are the exception: their values are private.
    */
   static Map<String, Carryover.Start> recordedBy(Run run) {
     Map<String, Carryover.Start> starts = new TreeMap<>(RunMetadata.of(run).carryover().states());
@@ -58,7 +58,7 @@ final class StateStarts {
     return starts;
   }
 
-  /** Below feature level 5, a run has recorded only what the last attempt read. */
+  /** The stored values that the task first read. Levels below 5 record only the last read. */
   private static Optional<Values> firstRead(Run run, int index) {
     Task task = run.task(index);
     if (run.taskSpec(index).get(TaskOption.STATE).isEmpty()) {
@@ -70,8 +70,8 @@ final class StateStarts {
   }
 
   /**
-   * The initial task state for each task of a retry.
-   * @param runs the runs whose records count, the most relevant first
+   * The stored values that each task of a retry starts from.
+   * @param runs the earlier runs to take values from, the most relevant first
    * @param shape a run with the tasks of the retry
    * @param continues whether an unfinished task may continue where it has stopped
    */
@@ -116,14 +116,14 @@ final class StateStarts {
         .anyMatch(next -> Reuse.isLeftOut(run, next) && run.taskSpec(next).when().needsSuccess());
   }
 
-  /** Whether a user has set or cleared the task state, in which case the retry starts from that. */
+  /** Whether a user has set or cleared the task's stored values, which the retry then respects. */
   private static boolean isOverridden(Carryover.Start start, Optional<TaskStates.Stored> current) {
     return current
         .map(stored -> stored.run().isEmpty() && !stored.values().equals(start.first()))
         .orElse(!start.first().isEmpty());
   }
 
-  /** Whether the task reads {@code self}. A retry lacks that, so it restarts at repetition one. */
+  /** Whether a repeating task reads its own earlier outputs. If so, a retry cannot resume it. */
   private static boolean readsOwnOutputs(TaskSpec task) {
     return Stream.concat(task.texts().stream(), task.action().code().stream())
         .anyMatch(text -> OWN_OUTPUT.matcher(text).find());

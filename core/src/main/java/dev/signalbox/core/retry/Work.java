@@ -48,11 +48,11 @@ public record Work(
     boolean partial,
     Purpose purpose,
     Effects effects) {
-  /** The category of a run. Only runs of the same kind can do the same work. */
+  /** The category of a run. Only a run of the same kind can make up for a failed one. */
   public enum Kind {
     REGISTERED,
     AD_HOC,
-    /** Each run of a git sync applies the latest commit, whatever its time is. */
+    /** A git sync. Each run applies the latest commit, regardless of its scheduled time. */
     SYNC,
     /** An ad hoc SQL program or a session, whose failure needs no repair. */
     QUERY
@@ -77,8 +77,8 @@ public record Work(
 
   /**
    * The effects of a run that matter to later runs.
-   * @param started a hash of each stateful task's initial state
-   * @param advanced the hashes of the tasks that advanced their state before downstream work failed
+   * @param started a hash of the stored values, such as watermarks, that each task started from
+   * @param advanced those hashes whose values the task changed before a downstream task failed
    * @param declined whether an approval was rejected
    */
   public record Effects(
@@ -189,7 +189,7 @@ public record Work(
         started, advanced, Teardowns.unreleased(run), Teardowns.released(run), declined);
   }
 
-  /** The tasks upstream of work that has failed, or that a failure has prevented. */
+  /** The tasks upstream of any task that failed, or was skipped because of a failure. */
   private static BitSet beforeFailure(Run run) {
     BitSet undone = TaskOutcomes.upstreamFailed(run);
     IntStream.range(0, run.tasks().size()).filter(run::failsRun).forEach(undone::set);

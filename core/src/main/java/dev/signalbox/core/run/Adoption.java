@@ -28,7 +28,7 @@ public record Adoption(int number, long startedMs) {
     return state == AttemptState.LOST && ErrorCode.CONTAINER_ADOPTED.isCodeOf(message);
   }
 
-  /** What the last attempt of the task adopts, if anything. */
+  /** The pod that the task's last attempt takes over from a lost worker, if any. */
   public static Optional<Adoption> of(Task task) {
     List<Attempt> attempts = attempts(task);
     if (attempts.size() < 2) {
@@ -49,7 +49,7 @@ public record Adoption(int number, long startedMs) {
     return all.subList(first, all.size());
   }
 
-  /** The attempts that count against the task's retries. Each repetition has its own. */
+  /** The number of attempts that count against the retry limit. Each success resets it. */
   public static int tries(Task task) {
     return (int)
         task.attempts().reversed().stream()

@@ -35,14 +35,14 @@ public final class Artifacts {
   private final Run run;
   private final Map<String, Artifact> found = new TreeMap<>();
 
-  /** By task: the greatest depth of an artifact at or upstream of it. */
+  /** Maps a task's index to the length of the longest artifact chain up to and including it. */
   private final Map<Integer, Integer> depths = new TreeMap<>();
 
   private Artifacts(Run run) {
     this.run = run;
   }
 
-  /** All artifacts upstream of the task, ignoring {@code artifacts-from}, shallowest first. */
+  /** All artifacts upstream of the task in dependency order, ignoring {@code artifacts-from}. */
   public static List<Artifact> upstreamOf(Run run, int task) {
     Artifacts walk = new Artifacts(run);
     if (run.spec().tasks().hasArtifacts()
@@ -53,7 +53,7 @@ public final class Artifacts {
     return walk.found.values().stream().sorted(Comparator.comparingInt(Artifact::depth)).toList();
   }
 
-  /** By task index: the greatest depth of an artifact at or upstream of it. */
+  /** Maps each task's index to the length of the longest artifact chain up to and including it. */
   public static Map<Integer, Integer> depths(Run run) {
     Artifacts walk = new Artifacts(run);
     walk.visitUpstream(IntStream.range(0, run.tasks().size()).boxed().toList(), true);
@@ -72,7 +72,7 @@ public final class Artifacts {
         .filter(
             artifact -> {
               int producer = run.spec().indexOf(artifact.task());
-              // An inherited artifact has only the name of its task.
+              // An artifact from an earlier run has no task in this run, so match it by name.
               return producer < 0
                   ? names.stream().anyMatch(name -> (artifact.task() + ".").startsWith(name + "."))
                   : groups.isPartOf(run.taskSpec(producer), names);
@@ -163,7 +163,7 @@ public final class Artifacts {
     return depth;
   }
 
-  /** The task's inherited artifacts. A nested job's tasks also get those of the calling task. */
+  /** The task's artifacts from earlier runs, plus those of the task that calls its nested job. */
   private List<Artifact> inherited(TaskSpec task) {
     List<Artifact> all = new ArrayList<>(task.files().inherited());
     int parent = task.parent().isEmpty() ? -1 : run.spec().indexOf(task.parent());

@@ -20,7 +20,7 @@ record AttemptRules(Run run, int task, long nowMs, RunContext context) {
     record Again(long delayMs) implements Next {}
   }
 
-  /** The outcome to record for the live attempt. The timeout of a wait may be its success. */
+  /** The outcome to record. A timeout counts as success for delays, and for waits so configured. */
   Outcome recorded(Outcome reported) {
     TaskSpec spec = run.taskSpec(task);
     boolean succeeds =
@@ -138,7 +138,7 @@ record AttemptRules(Run run, int task, long nowMs, RunContext context) {
         : exhausted("the condition is still false after " + count + " attempts");
   }
 
-  /** The end of a repeating nested job, whose rounds have all ended without a failure. */
+  /** The outcome of a repeating nested job once all its repetitions have ended without failure. */
   Next.End afterRounds() {
     Repeat repeat = run.taskSpec(task).get(TaskOption.REPEAT);
     return endByCondition(repeat)

@@ -6,9 +6,8 @@ import java.util.EnumSet;
 import java.util.Set;
 
 /**
- * Hashes of what a task's result was based on.
- *
- * @param question of an approval: its rendered question, and the results that came before it
+ * Hashes of a task's inputs, with which a retry detects that a result is outdated.
+ * @param question for an approval, the hash of its rendered question and the upstream results
  */
 public record Basis(long definition, long params, long variables, long assets, long question) {
   /** What can differ between two runs of a task. Ordinals are part of the disk format. */

@@ -12,14 +12,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What a retry takes from earlier runs besides their results, which are in {@link Reuse}.
- *
  * @param base the run that it continues; null if it is not a retry
- * @param runs the first run and its retries so far, oldest first. The task state that they have
- *     stored is not newer than this run's
- * @param states by {@link StateKey#slots}
- * @param overtaken the task states that another run has changed since the first run. The retry
- *     changes one of them only if it has read its current values
- * @param held the task states that it does not change at all
+ * @param runs the original run and its retries so far, oldest first. Values that they stored do not
+ * count as newer than this run's
+ * @param states each task's stored values, such as watermarks, by {@link StateKey#slots}
+ * @param overtaken the keys of stored values that an unrelated run has changed since the original
+ * run. The retry updates one only if it has read the current values
+ * @param held the keys of stored values that the retry never updates
  * @param warnings how the retry differs from a clean run, for users
  */
 public record Carryover(
@@ -32,10 +31,9 @@ public record Carryover(
   public static final Carryover NONE = onlyWarnings(List.of());
 
   /**
-   * The state of a task that has done work in an earlier run.
-   *
-   * @param first what the task started from
-   * @param next what it reads in this run; null for the current state
+   * The stored values, such as a watermark, of a task that ran in an earlier run.
+   * @param first the values that the task originally started from
+   * @param next the values that it reads in this run; null for the latest ones
    */
   public record Start(Values first, @Nullable Values next) {}
 
@@ -51,7 +49,7 @@ public record Carryover(
     return new Carryover(null, List.of(), Map.of(), List.of(), List.of(), warnings);
   }
 
-  /** The state that a task reads instead of the current one. */
+  /** The earlier stored values that a retried task reads instead of the latest ones. */
   public static Optional<Values> stateFor(Run run, int task) {
     return Optional.ofNullable(
             RunMetadata.of(run).carryover().states().get(StateKey.slots(run, task).getFirst()))

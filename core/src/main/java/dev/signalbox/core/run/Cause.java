@@ -10,6 +10,6 @@ public enum Cause {
   SESSION,
   /** Triggered by dataset updates. */
   DATASET,
-  /** Never submitted; only replaces {@link #SCHEDULE} in run lists. See {@link Polls}. */
+  /** A scheduled run that polled for events and found none. Used only in run lists. */
   EMPTY_POLL
 }

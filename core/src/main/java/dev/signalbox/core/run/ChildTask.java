@@ -39,7 +39,9 @@ public record ChildTask(
     List<String> progress) {
   public static final String SOURCE = "source:";
 
-  /** Starts a line with a JSON array: a child's name, a kind of detail, and its items. */
+  /**
+   * The prefix of an output line with a JSON array: a dbt node's name, a detail type, and values.
+   */
   public static final String DETAIL = "[dbt.node] ";
 
   private static final TaggedFields.Schema FIELDS = new TaggedFields.Schema();
@@ -117,14 +119,14 @@ public record ChildTask(
             || REPORT.matcher(line).matches());
   }
 
-  /** The array of a line that starts with {@link #DETAIL}; empty for any other line. */
+  /** Parses the JSON array after the {@link #DETAIL} prefix; empty for other output lines. */
   public static List<String> detail(String line) {
     return line.startsWith(DETAIL)
         ? JsonArray.items(line.substring(DETAIL.length()).strip()).orElse(List.of())
         : List.of();
   }
 
-  /** The child or source that this one tests; empty if it is no test, or has no subject. */
+  /** The dbt model or source that this dbt test checks; empty if there is none. */
   public Optional<String> subject() {
     return needs.stream().findFirst().filter(_ -> kind.equals("test") || kind.equals("unit_test"));
   }

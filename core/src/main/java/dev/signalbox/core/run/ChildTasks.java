@@ -12,9 +12,9 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The rules of a run's {@link ChildTask}s. */
+/** Tracks the units that a task's process reports, such as dbt models. */
 public final class ChildTasks {
-  /** A child with its full name, and the index of its task. */
+  /** A child task with its full name, and the index of its parent task. */
   public record Found(String name, int task, ChildTask child) {}
 
   private static final Pattern CHOICE = Pattern.compile("(chosen|recorded|keep|skip):");
@@ -73,8 +73,8 @@ public final class ChildTasks {
   }
 
   /**
-   * The checkpoint for the task's next attempt: the fingerprints of completed work, the children's
-   * progress, and the selection of a {@code ChildTaskRetry}.
+   * The checkpoint for the task's next attempt: the fingerprints of successful child tasks (dbt
+   * nodes), their saved progress, and which of them a user selected for a retry.
    */
   public static List<String> done(Run run, int task) {
     TaskSpec spec = run.taskSpec(task);
@@ -97,17 +97,17 @@ public final class ChildTasks {
             .toList();
   }
 
-  /** Whether an item of {@link #done} is a selection of children, which applies to one run only. */
+  /** Whether a checkpoint entry selects child tasks for a retry, and so applies to one run only. */
   public static boolean isChoice(String item) {
     return CHOICE.matcher(item).lookingAt();
   }
 
-  /** Whether an item of {@link #done} also holds if all work is done again. */
+  /** Whether a checkpoint entry stays valid even if all child tasks run again. */
   public static boolean isProgress(String item) {
     return item.contains(":") && !isChoice(item) && !item.startsWith("rest:");
   }
 
-  /** The minimal child list from which a separate worker computes the same {@link #done}. */
+  /** Placeholder child tasks that carry the task's checkpoint to a remote worker. */
   static List<ChildTask> forWorker(Run run, int task) {
     return done(run, task).stream()
         .map(fingerprint -> new ChildTask("", "", TaskState.SUCCEEDED, 0, 0, 0, fingerprint, ""))

@@ -6,8 +6,8 @@ import dev.signalbox.core.job.TaskSpec;
 import java.util.List;
 
 /**
- * A SQL attempt whose statements have run, but whose rows or task outputs could not be kept. A
- * retry would repeat the writes. It is known by its error code, which earlier workers report too.
+ * Detects a SQL attempt whose statements ran, but whose rows or task outputs could not be stored. A
+ * retry would repeat the writes. Detection uses error codes, which older workers report too.
  */
 public final class CommittedSql {
   static final String NOT_RETRIED = ". It is not retried, because that could repeat its writes";

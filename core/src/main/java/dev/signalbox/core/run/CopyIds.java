@@ -7,9 +7,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Identifies an append across attempts and retries, so that its target can recognize a repeat. An
- * id is {@code RUN@TIME/TASK/ITEM/REPETITION}. {@link RunDetails#appends} has the first parts of
- * the ids that a run inherits.
+ * Idempotency keys for appending rows to a table, stable across attempts and retries. An id is
+ * {@code RUN@TIME/TASK/ITEM/REPETITION}. {@link RunDetails#appends} has the id prefixes that a
+ * retry inherits.
  */
 public final class CopyIds {
   private CopyIds() {}
@@ -28,14 +28,14 @@ public final class CopyIds {
     return String.join("/", parts);
   }
 
-  /** The append ids for a separate worker, which sees no earlier attempts or enclosing loops. */
+  /** The task's idempotency key, if a remote worker cannot derive it from the task alone. */
   static Map<String, String> forWorker(Run run, int task) {
     String name = run.taskSpec(task).name();
     String id = of(run, task);
     return id.equals(stamp(run) + "/" + name + "//0") ? Map.of() : Map.of(name, id);
   }
 
-  /** The appends that may have committed although their tasks did not succeed, by task. */
+  /** The ids of table appends that may have committed although their tasks did not succeed. */
   public static Map<String, String> inDoubt(Run run) {
     Map<String, String> open = new TreeMap<>(RunMetadata.of(run).appends());
     for (int task = 0; task < run.tasks().size(); task++) {
@@ -51,7 +51,7 @@ public final class CopyIds {
     return open;
   }
 
-  /** Adapts an inherited append id for a renamed task, keeping the old name in it. */
+  /** Keeps a renamed task's old name in its idempotency key, so that the key does not change. */
   public static String moved(String inherited, String oldName) {
     return inherited.contains("/") ? inherited : inherited + "/" + oldName;
   }

@@ -68,7 +68,7 @@ final class Expansion {
     tasks.forEach(task -> names.add(task.name()));
   }
 
-  /** Why tasks could not be expanded, by index. */
+  /** The error for each task that could not be expanded, keyed by task index. */
   Map<Integer, String> rejected() {
     return rejected;
   }
@@ -136,7 +136,7 @@ final class Expansion {
     reserve(TaskSize.ofCopies(plain, items));
     List<TaskSpec> expanded = FanOut.tasks(plain, items, names);
     if (one.action() instanceof Action.JobCall && context.rules().flow().recordsItems()) {
-      // The state of the nested tasks belongs to the item, whatever its position is.
+      // Record the item, so that nested tasks store their values by item and not by list position.
       for (int i = 0; i < expanded.size(); i++) {
         expanded.set(i, expanded.get(i).with(TaskOption.ITEM, List.of(items.get(i))));
       }
@@ -150,7 +150,7 @@ final class Expansion {
       chainRounds(expanded, one.get(TaskOption.REPEAT).until());
     }
     tasks.addAll(expanded);
-    // The loop's action, and the references in its settings, belong to the items.
+    // The loop task becomes a placeholder. Only its item tasks keep the action and settings.
     return plain
         .withAction(context.rules().flow().loopOf(one.action()))
         .withEnv(Map.of())
@@ -160,11 +160,13 @@ final class Expansion {
         .withWhen(expanded.isEmpty() ? TriggerRule.ALL_SUCCEEDED : TriggerRule.NONE_FAILED);
   }
 
-  /** Each round runs after the one before it, unless the repetition's condition holds. */
+  /**
+   * Chains a nested job's repetitions: each follows the previous one until the condition is true.
+   */
   private static void chainRounds(List<TaskSpec> rounds, String until) {
     Trigger again = new Trigger(TriggerRule.ALL_SUCCEEDED, "!(" + until + ")");
     for (int i = 0; i < rounds.size(); i++) {
-      // A failed round ends the repetition, even if that is optional as a whole.
+      // A failed repetition stops the loop, even if the repeating task is optional.
       TaskSpec round = rounds.get(i).with(TaskOption.OPTIONAL, false);
       rounds.set(i, i == 0 ? round : round.withNeeds(rounds.get(i - 1).name()).withWhen(again));
     }
@@ -242,7 +244,7 @@ final class Expansion {
       expanded.add(within(one, context.rules().recoveryOf(task).withJobTimeout(task, registered.spec())));
       size += TaskSize.of(expanded.getLast());
       if (size > FlowRules.GENERATED_BYTES_MAX) {
-        // Each task repeats the needs of its parent, so even one job can be too large to build.
+        // Tasks copy the calling task's dependencies, so even one nested job can exceed the limit.
         reserve(size);
       }
     }

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
-/** Rules for the end of attempts, for loops and nested jobs, and for marks. */
+/** Rules for ending attempts, expanding loops and nested jobs, and manually set task outcomes. */
 public class FlowRules {
   /** The size of tasks that is safe to generate before they are measured. */
   protected static final long GENERATED_BYTES_MAX = 8L * Bounds.SPEC_BYTES_MAX;
@@ -27,12 +27,12 @@ public class FlowRules {
         || CommittedSql.lostItsRows(task, outcome);
   }
 
-  /** Returns the run in which trigger rules decide what follows a failed task. */
+  /** A hook that runs after a task fails. Feature level 1 uses it to skip dependent tasks. */
   public Run afterFailure(Run failed, long nowMs, Function<RunEvent, Run> happen) {
     return failed;
   }
 
-  /** Whether a loop item that ends as a consequence of a mark admits the next item. */
+  /** Whether the next loop item starts when one ends as a side effect of a manually set outcome. */
   public boolean admitsAfterMarks() {
     return true;
   }
@@ -51,12 +51,12 @@ public class FlowRules {
     return job.tasks().stream().mapToLong(TaskSize::of).sum();
   }
 
-  /** The action of a loop's own task. */
+  /** The action of the placeholder task that remains after a loop is expanded. */
   public Action.Loop loopOf(Action item) {
     return new Action.Loop(Map.of());
   }
 
-  /** Whether a job call in a loop records its item, which identifies its task state. */
+  /** Whether a job call in a loop records its item, which keys the values that its tasks store. */
   public boolean recordsItems() {
     return true;
   }
@@ -71,7 +71,7 @@ public class FlowRules {
     return true;
   }
 
-  /** Whether a job call's datasets are updated only once the called job has done work. */
+  /** Whether a task that calls a job updates its datasets only after that job has actually run. */
   public boolean leavesUpdatesToCalledJobs() {
     return true;
   }
@@ -81,12 +81,12 @@ public class FlowRules {
     return true;
   }
 
-  /** Whether runs that a wakeup ends can in turn end waiting tasks in the same command. */
+  /** Whether a run that ends after a dataset wait can unblock other tasks in the same command. */
   public boolean repeatsWakeups() {
     return true;
   }
 
-  /** The tasks to mark for a loop over a plain list, which has no task of its own. */
+  /** The indexes of a literal-list loop's item tasks, for setting their outcomes manually. */
   public List<Integer> markedItems(JobSpec job, String loop) {
     return new TaskGroups(job)
         .members(List.of(loop)).stream().map(task -> job.indexOf(task.name())).toList();

@@ -104,7 +104,10 @@ public record Inputs(Run run, ValueRules rules) {
     }
   }
 
-  /** Adds the task's stored state, and the outputs of its earlier attempts or rounds. */
+  /**
+   * Adds the values that the task stores between runs, and the outputs of its earlier attempts or
+   * repetitions.
+   */
   private void addOwnValues(int task, Values.Builder all) {
     TaskSpec reader = run.taskSpec(task);
     if (rules.hasState(reader)) {
@@ -126,7 +129,7 @@ public record Inputs(Run run, ValueRules rules) {
     }
   }
 
-  /** Adds the state and the outputs of any upstream task. */
+  /** Adds the status and outputs of the named upstream task. */
   private void addSource(TaskSpec reader, String name, Values.Builder all) {
     int source = run.spec().indexOf(reader.sibling(name));
     if (source < 0) {
@@ -214,7 +217,7 @@ public record Inputs(Run run, ValueRules rules) {
     return run.task(task).state().name().toLowerCase(Locale.ROOT);
   }
 
-  /** One output of each item, or null for an item without it. Empty if no item has it. */
+  /** A JSON array of this output from each loop item, with null for gaps. Empty if none has it. */
   private static Optional<TypedValue> array(List<Values> items, String output) {
     List<Optional<TypedValue>> values = items.stream().map(item -> item.find(output)).toList();
     if (!values.isEmpty() && values.stream().allMatch(Optional::isEmpty)) {

@@ -47,7 +47,7 @@ public final class ItemHash {
             .substring(0, ITEM_CHARS);
   }
 
-  /** The item's parameters without the types of level 5, so its hash is the same at all levels. */
+  /** The item's parameters without newer type tags, so that an upgrade does not change its hash. */
   private static Map<String, String> itemParams(Action.JobCall job) {
     Values given = ValueNames.withoutVariables(Values.of(ActionCodec.arguments(job)));
     Values.Builder params = Values.NONE.edit();

@@ -46,8 +46,8 @@ public final class Lateness {
   }
 
   /**
-   * When the deadline starts: a scheduled run's tick, even if it waited; otherwise the creation
-   * time, since a run for a past time was not due then.
+   * When the deadline starts counting: the scheduled time for a scheduled run, even if it waited.
+   * Other runs, such as backfills of past times, count from their creation.
    */
   private static long fromMs(Run run) {
     return run.submission().cause() == Cause.SCHEDULE

@@ -112,7 +112,7 @@ public record Origin(
     return scope == Scope.WHOLE || reuse != null;
   }
 
-  /** Whether the run's success completes its scheduled time for the jobs that wait for it. */
+  /** Whether the run's success unblocks the jobs that wait for its scheduled time. */
   public boolean completesTick() {
     return countsForJob() && !impliedWindow;
   }

@@ -52,7 +52,6 @@ public record Outcome(
         state, exitCode, signal, message, true, values, artifacts, outputBytes, usage);
   }
 
-  /** Returns a copy with these task outputs. */
   public Outcome with(Values outputs) {
     return new Outcome(
         state, exitCode, signal, message, silent, outputs, artifacts, outputBytes, usage);
@@ -108,7 +107,6 @@ public record Outcome(
         usage);
   }
 
-  /** The outcome of a process that exited with this code. */
   public static Outcome exited(int code) {
     return code == 0
         ? new Outcome(AttemptState.SUCCEEDED, 0, 0, "")

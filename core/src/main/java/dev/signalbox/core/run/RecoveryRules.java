@@ -7,9 +7,9 @@ import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import java.util.Optional;
 
-/** Rules for failures, rejections and the retries that follow them. */
+/** Rules for failures, rejected approvals and the retries that follow them. */
 public class RecoveryRules {
-  /** The approval without which a loop or nested job must not let later tasks run. */
+  /** The ungranted approval inside a loop or nested job that must stop downstream tasks. */
   public Optional<String> missingApproval(Run run, int task) {
     return Rejections.stopping(run, task);
   }
@@ -45,14 +45,14 @@ public class RecoveryRules {
   }
 
   /**
-   * Whether runs record what they started from, so that retries and backfills can repeat old work
-   * on a copy of the task state.
+   * Whether runs record the stored task values that they started from, so that retries and
+   * backfills can reprocess old data with a copy of those values.
    */
   public boolean carriesOver() {
     return true;
   }
 
-  /** Whether a retry checks that the reasons for an earlier result still hold. */
+  /** Whether a retry checks that the inputs of a reused result are unchanged. */
   public boolean rechecksResults() {
     return true;
   }

@@ -33,10 +33,9 @@ public final class Rejections {
   }
 
   /**
-   * The approval because of which a loop or a nested job must end as skipped. A group that fails
-   * and is not optional stops later tasks anyway.
-   *
-   * @param group its own tasks have ended, or one of them has failed
+   * The ungranted approval that makes a loop or nested job end as skipped. Empty if it has failed
+   * and is not optional, which stops later tasks anyway.
+   * @param group the loop or nested job; its tasks have all ended, or one has failed
    */
   static Optional<String> stopping(Run run, int group) {
     TaskSpec spec = run.taskSpec(group);
@@ -48,7 +47,7 @@ public final class Rejections {
     return missingIn(run, group);
   }
 
-  /** Walks back from the group's last tasks, through those that have not succeeded. */
+  /** Finds an ungranted approval, walking back from the last tasks through unsuccessful ones. */
   private static Optional<String> missingIn(Run run, int group) {
     List<Integer> parts = run.spec().tasks().needs(group);
     BitSet inside = new BitSet();

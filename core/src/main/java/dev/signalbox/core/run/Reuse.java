@@ -33,7 +33,10 @@ public final class Reuse {
   public enum Kind {
     /** The task succeeded in an earlier run. */
     SUCCEEDED,
-    /** A user, a rejection or a condition on task state skipped the task in an earlier run. */
+    /**
+     * An earlier run skipped the task: manually, by a rejected approval, or by a condition on its
+     * stored values.
+     */
     SKIPPED,
     /** A user has done the task's work manually. */
     DONE,
@@ -49,11 +52,10 @@ public final class Reuse {
   private static final TaggedFields.Field TERMS = FIELDS.field(1, Feature.RECOVERY);
 
   /**
-   * The terms on which a result is reused.
-   *
-   * @param changed what differs from its basis, which the task's message names
-   * @param whileSkipped upstream tasks that were skipped and run again. The result holds only if
-   *     they are skipped again
+   * The conditions under which a result is reused.
+   * @param changed the inputs that differ from when the result was produced, for the task's message
+   * @param whileSkipped upstream tasks that were skipped and run again. The result is valid only if
+   * they are skipped again
    */
   public record Terms(Basis basis, List<Basis.Aspect> changed, List<String> whileSkipped) {
     public Terms(Basis basis) {
@@ -74,11 +76,10 @@ public final class Reuse {
 
   /**
    * How a task ends without an attempt.
-   *
    * @param run the run that produced the result; null if none did
    * @param endedMs when that run ended; 0 if there is none
-   * @param item see {@link ItemHash}
-   * @param terms null if no run produced it, and below feature level 5
+   * @param item a hash of the task's loop item, or empty
+   * @param terms the conditions for reuse; null if no run produced it, and below feature level 5
    */
   public record Result(
       Kind kind,
@@ -181,7 +182,6 @@ public final class Reuse {
             .allMatch(state -> state == TaskState.SKIPPED || !state.terminal());
   }
 
-  /** Whether the run does not select the task. */
   public static boolean isLeftOut(Run run, int task) {
     return resultOf(run, task).filter(each -> each.kind() == Kind.LEFT_OUT).isPresent();
   }
@@ -216,7 +216,10 @@ public final class Reuse {
     return valuesBytes;
   }
 
-  /** Applies the forced starts and the checkpoints to the tasks from this index on. */
+  /**
+   * Adjusts tasks from index {@code from} on to resume at checkpoints, and to start even if a
+   * dependency is left out.
+   */
   JobSpec applyTo(JobSpec job, int from) {
     if (forced.isEmpty() && checkpoints.isEmpty()) {
       return job;

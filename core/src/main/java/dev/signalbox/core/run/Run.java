@@ -90,12 +90,11 @@ public record Run(
     return new Inputs(this, ValueRules.CURRENT).of(task);
   }
 
-  /** Evaluates a task's references. Decisions use {@link RunContext#resolver} instead. */
+  /** A resolver with the newest rules. The state machine must use {@link RunContext#resolver}. */
   public Resolver resolver(int task) {
     return resolver(task, ValueRules.CURRENT);
   }
 
-  /** Evaluates a task's references by the given rules. */
   public Resolver resolver(int task, ValueRules rules) {
     return new Inputs(this, rules).resolver(task, List.of());
   }
@@ -105,7 +104,6 @@ public record Run(
     return nestedJobOf(task).map(Action.NestedJob::values).orElseGet(submission::effectiveValues);
   }
 
-  /** The nested job that a task belongs to. */
   public Optional<Action.NestedJob> nestedJobOf(int task) {
     String parent = taskSpec(task).parent();
     return !parent.isEmpty()
@@ -149,12 +147,11 @@ public record Run(
     return submission.origin().version() > 0 ? withAssets(Assets::reference) : this;
   }
 
-  /** Returns a copy with {@code change} applied to its assets. */
   public Run withAssets(UnaryOperator<Assets> change) {
     return Assets.areIn(spec) ? withSpecs(job -> Assets.map(job, change)) : this;
   }
 
-  /** See {@link TaskOption#PREDATES_LEVEL_5}. */
+  /** Returns a copy that defaults to the rules of release 0.4. */
   public Run predatingLevel5() {
     return withSpecs(job -> job.with(TaskOption.PREDATES_LEVEL_5, true));
   }
@@ -217,7 +214,9 @@ public record Run(
     return loop >= 0 && loop != task ? loop : spec.indexOf(taskSpec(task).parent());
   }
 
-  /** Whether the run was marked late, the only message that a live, unstopped run can have. */
+  /**
+   * Whether the run is late. That is the only reason for a live, unstopped run to have a message.
+   */
   public boolean isLate() {
     return !state.terminal() && !stop.requested() && !message.isEmpty();
   }
@@ -227,7 +226,6 @@ public record Run(
     return tasks.attempts();
   }
 
-  /** The key of an attempt of this run. */
   public AttemptKey key(int task, Attempt attempt) {
     return new AttemptKey(id, taskSpec(task).name(), attempt.number(), attempt.fence());
   }

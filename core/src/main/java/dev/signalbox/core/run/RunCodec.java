@@ -297,7 +297,7 @@ public final class RunCodec {
         out.string(submission.origin().note());
       }
     } else {
-      // A request that is repeated after an upgrade is still the same.
+      // Ignore the flag that an upgrade sets, so that a repeated request keeps its hash.
       JobSpec job = submission.spec();
       JobSpec unmarked = job.predatesLevel5() ? job.with(TaskOption.PREDATES_LEVEL_5, false) : job;
       writeSubmission(submission.withFormOf(unmarked).withRequestId(""), out);
