@@ -140,7 +140,7 @@ dist_program() { # DIR STAMP
     echo "$(<"$dist/cp/$name"):@LIB@/signalbox-pem.jar" >"$1/cp/$name"
   done
   # Only the jars on a class path: target/dist/lib also has those of earlier builds.
-  cat "$dist"/cp/{cli,server,keeper,sql-program} | tr : '\n' | sort -u | while read -r name; do
+  cat "$dist"/cp/{cli,server,keeper,sql-program,task-program} | tr : '\n' | sort -u | while read -r name; do
     cp "$dist/lib/${name#@LIB@/}" "$1/lib"
   done
   cp "$dist"/lib/lib*.so* "$packages/runtime/signalbox-pem.jar" "$1/lib"

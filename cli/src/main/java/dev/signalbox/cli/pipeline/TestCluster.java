@@ -310,10 +310,10 @@ final class TestCluster {
 
   /** Does a leader's work after a change: computes schedules, fires timers and assigns tasks. */
   private void settle() {
-    List<Plan> needsTicks = state.plans().needsTicks(PLANS_MAX);
-    while (!needsTicks.isEmpty()) {
-      needsTicks.forEach(this::findTicks);
-      needsTicks = state.plans().needsTicks(PLANS_MAX);
+    List<Plan> withoutTicks = state.plans().needsTicks(PLANS_MAX);
+    while (!withoutTicks.isEmpty()) {
+      withoutTicks.forEach(this::findTicks);
+      withoutTicks = state.plans().needsTicks(PLANS_MAX);
     }
     findOffTimes();
     if (state.nextDueMs().orElse(Long.MAX_VALUE) <= nowMs) {

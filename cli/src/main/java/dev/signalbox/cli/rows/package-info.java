@@ -1,5 +1,5 @@
 /**
- * Machine-readable formats for result rows: CSV, JSON and JSON Lines. Must not depend on the source
+ * Machine-readable formats for result rows: CSV, JSON, JSON Lines and Arrow. Must not depend on the source
  * of the rows.
  */
 @org.jspecify.annotations.NullMarked

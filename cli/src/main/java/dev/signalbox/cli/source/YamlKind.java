@@ -3,11 +3,14 @@ package dev.signalbox.cli.source;
 import dev.signalbox.core.text.Nearest;
 import dev.signalbox.jobfile.JobFile;
 import dev.signalbox.jobfile.keys.JobKeys;
+import dev.signalbox.jobfile.keys.TaskKind;
 import dev.signalbox.jobfile.yaml.Problems;
 import dev.signalbox.jobfile.yaml.TextEncoding;
 import dev.signalbox.jobfile.yaml.YamlDocument;
 import dev.signalbox.jobfile.yaml.YamlNode;
 import dev.signalbox.jobfile.yaml.YamlReader;
+import dev.signalbox.spi.task.Setting;
+import dev.signalbox.spi.task.TaskType;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -53,14 +56,17 @@ enum YamlKind {
           "site_name",
           "openapi");
 
-  /** All job file keys, and common wrong names for them. */
+  /** The kernel's job file keys, and common wrong names for them. */
   private static final List<String> SETTINGS =
       Stream.of(
               JobKeys.TABLE.names(),
               JobKeys.SINGLE_TASK.names(),
               List.of("run", "cmd", "shell", "bash", "query", "steps", "cron", "job"))
           .flatMap(List::stream)
+          .filter(key -> !TaskKind.EXTENSION.actions().contains(key))
           .toList();
+
+  private static final List<TaskType.Declaration> TASK_TYPES = TaskType.installed();
 
   /** A fast check that avoids parsing thousands of ordinary job files. */
   private static final Pattern OBVIOUS_JOB = Pattern.compile("(?m)^(tasks|script|command|sql):");
@@ -109,6 +115,7 @@ enum YamlKind {
     boolean resemblesJob =
         map.entries().isEmpty()
             || keys.stream().anyMatch(key -> resembles(key, SETTINGS))
+            || TASK_TYPES.stream().anyMatch(type -> hasSettingOf(map, type))
             || hasTask(map, 3);
     // Detect tasks whose "tasks" line is missing. Their names, such as "models", may look like keys
     // of other tools.
@@ -155,6 +162,14 @@ enum YamlKind {
             .anyMatch(
                 entry ->
                     JOB_KEYS.contains(entry.key().text()) || hasTask(entry.value(), depth - 1));
+  }
+
+  /** A type's name alone does not indicate a job, because many tools have a key such as "http". */
+  private static boolean hasSettingOf(YamlNode node, TaskType.Declaration type) {
+    List<String> settings = type.settings().stream().map(Setting::name).toList();
+    return child(node, type.name())
+        .flatMap(YamlKind::entries)
+        .anyMatch(entry -> resembles(entry.key().text(), settings));
   }
 
   private static Stream<YamlNode> child(YamlNode node, String key) {

@@ -18,8 +18,8 @@ final class Demand {
   record QueueKey(String queue, String namespace) implements Comparable<QueueKey> {
     @Override
     public int compareTo(QueueKey other) {
-      int byQueue = queue.compareTo(other.queue);
-      return byQueue != 0 ? byQueue : namespace.compareTo(other.namespace);
+      int order = queue.compareTo(other.queue);
+      return order != 0 ? order : namespace.compareTo(other.namespace);
     }
 
     /** The key for the tasks of a started run. */
@@ -84,14 +84,14 @@ final class Demand {
     return Collections.unmodifiableSortedMap(byQueue);
   }
 
-  void add(QueueKey line, QueuePosition position) {
-    byQueue.computeIfAbsent(line, any -> new TreeSet<>()).add(position);
+  void add(QueueKey queueKey, QueuePosition position) {
+    byQueue.computeIfAbsent(queueKey, any -> new TreeSet<>()).add(position);
   }
 
-  void remove(QueueKey line, QueuePosition position) {
-    TreeSet<QueuePosition> positions = byQueue.get(line);
+  void remove(QueueKey queueKey, QueuePosition position) {
+    TreeSet<QueuePosition> positions = byQueue.get(queueKey);
     if (positions != null && positions.remove(position) && positions.isEmpty()) {
-      byQueue.remove(line);
+      byQueue.remove(queueKey);
     }
   }
 }

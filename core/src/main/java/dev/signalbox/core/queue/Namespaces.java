@@ -18,37 +18,37 @@ public final class Namespaces {
   /** A pseudo queue name for the fair share of all worker slots. */
   private static final String SLOTS = "";
 
-  private final TreeMap<String, NamespaceLoad> lines = new TreeMap<>();
+  private final TreeMap<String, NamespaceLoad> loads = new TreeMap<>();
 
   /** The fair-share usage of each queue. */
   private final TreeMap<String, Shares> shares = new TreeMap<>();
 
   /** The namespaces with live runs or a custom weight, sorted by name. */
   public Collection<NamespaceLoad> all() {
-    return Collections.unmodifiableCollection(lines.values());
+    return Collections.unmodifiableCollection(loads.values());
   }
 
   public int weight(String name) {
-    NamespaceLoad line = lines.get(name);
-    return line == null ? NamespaceLoad.WEIGHT_DEFAULT : line.weight();
+    NamespaceLoad load = loads.get(name);
+    return load == null ? NamespaceLoad.WEIGHT_DEFAULT : load.weight();
   }
 
   public void weigh(String name, int weight) {
-    NamespaceLoad line = lines.computeIfAbsent(name, NamespaceLoad::new);
-    line.weight(weight);
-    dropIfUsual(line);
+    NamespaceLoad load = loads.computeIfAbsent(name, NamespaceLoad::new);
+    load.weight(weight);
+    dropIfUsual(load);
   }
 
   void count(Run run, int change) {
     String name = FullName.namespace(run.spec().name());
-    NamespaceLoad line = lines.computeIfAbsent(name, NamespaceLoad::new);
-    line.count(run.state() == RunState.QUEUED, change);
-    dropIfUsual(line);
+    NamespaceLoad load = loads.computeIfAbsent(name, NamespaceLoad::new);
+    load.count(run.state() == RunState.QUEUED, change);
+    dropIfUsual(load);
   }
 
-  private void dropIfUsual(NamespaceLoad line) {
-    if (line.isUsual()) {
-      lines.remove(line.name());
+  private void dropIfUsual(NamespaceLoad load) {
+    if (load.isUsual()) {
+      loads.remove(load.name());
     }
   }
 
@@ -92,7 +92,7 @@ public final class Namespaces {
   }
 
   private void taken(String queue, Run run) {
-    if (lines.size() < 2) {
+    if (loads.size() < 2) {
       // No other namespace competes, so there is nothing to track.
       shares.clear();
       return;
@@ -114,15 +114,15 @@ public final class Namespaces {
   }
 
   private List<NamespaceLoad> weighted() {
-    return lines.values().stream()
-        .filter(line -> line.weight() != NamespaceLoad.WEIGHT_DEFAULT)
+    return loads.values().stream()
+        .filter(load -> load.weight() != NamespaceLoad.WEIGHT_DEFAULT)
         .toList();
   }
 
   public void write(ByteWriter out) {
     List<NamespaceLoad> weighted = weighted();
     out.varint(weighted.size());
-    weighted.forEach(line -> out.string(line.name()).varint(line.weight()));
+    weighted.forEach(load -> out.string(load.name()).varint(load.weight()));
     out.varint(shares.size());
     shares.forEach(
         (queue, of) -> {

@@ -59,7 +59,7 @@ public final class RunGroup {
       return List.of();
     }
     List<Waiting> next = new ArrayList<>(waiting.size());
-    waiting.values().forEach(line -> next.add(line.first()));
+    waiting.values().forEach(queue -> next.add(queue.first()));
     return next;
   }
 
@@ -77,8 +77,8 @@ public final class RunGroup {
     limits.remove(run.id().value());
     if (run.state() == RunState.QUEUED) {
       Waiting one = Waiting.of(run);
-      TreeSet<Waiting> line = waiting.get(one.kind());
-      if (line != null && line.remove(one) && line.isEmpty()) {
+      TreeSet<Waiting> queue = waiting.get(one.kind());
+      if (queue != null && queue.remove(one) && queue.isEmpty()) {
         waiting.remove(one.kind());
       }
     } else {

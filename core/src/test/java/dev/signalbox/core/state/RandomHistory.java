@@ -182,9 +182,9 @@ final class RandomHistory {
 
   /** Computes scheduled times for a job that needs more, or for "job0" if none does. */
   private Command ticks() {
-    List<Plan> needsTicks = state.plans().needsTicks(1);
-    String job = needsTicks.isEmpty() ? "job0" : needsTicks.getFirst().job();
-    long afterMs = needsTicks.isEmpty() ? 0 : needsTicks.getFirst().knownMs();
+    List<Plan> withoutTicks = state.plans().needsTicks(1);
+    String job = withoutTicks.isEmpty() ? "job0" : withoutTicks.getFirst().job();
+    long afterMs = withoutTicks.isEmpty() ? 0 : withoutTicks.getFirst().knownMs();
     List<Tick> ticks = new ArrayList<>();
     for (int i = 1; i <= random.nextInt(4); i++) {
       ticks.add(new Tick(afterMs + i * 1_000L, afterMs + (i - 1) * 1_000L, 0));

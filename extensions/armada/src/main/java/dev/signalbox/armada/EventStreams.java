@@ -225,8 +225,8 @@ final class EventStreams implements AutoCloseable {
       long nowMs = clock.millis();
       failures.increment();
       // An error from another server already has this prefix.
-      int applyFromPeer = why.indexOf(ENDED);
-      set.subscription().failed(nowMs, applyFromPeer < 0 ? ENDED + why : why.substring(applyFromPeer), chance());
+      int endedAt = why.indexOf(ENDED);
+      set.subscription().failed(nowMs, endedAt < 0 ? ENDED + why : why.substring(endedAt), chance());
       set.answer();
       warn(set, why, nowMs);
     }

@@ -71,7 +71,7 @@ final class JobSetList {
         .setEvents(streams.events())
         .setEventAgeSeconds(streams.eventAgeSeconds())
         .setAnswered(sets.answered().sum())
-        .setPassedOn(sets.passedOn().sum())
+        .setPassedOn(sets.forwarded().sum())
         .build();
   }
 

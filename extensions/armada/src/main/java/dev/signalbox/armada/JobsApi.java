@@ -57,7 +57,7 @@ final class JobsApi {
       return Optional.empty();
     }
     Optional<byte[]> answer = read(method, request);
-    (answer.isPresent() ? sets.answered() : sets.passedOn()).increment();
+    (answer.isPresent() ? sets.answered() : sets.forwarded()).increment();
     return answer;
   }
 
@@ -114,19 +114,19 @@ final class JobsApi {
     Statuses statuses = new Statuses();
     for (String text : JobStatusRequest.parseFrom(request).getJobIdsList()) {
       JobId id = JobId.of(text);
-      Optional<JobSet> jobSetOf = sets.jobSetOf(id);
-      if (jobSetOf.isEmpty()) {
+      Optional<JobSet> jobSet = sets.jobSetOf(id);
+      if (jobSet.isEmpty()) {
         statuses.withoutJobSet.add(text);
       }
-      Optional<Job> job = jobSetOf.flatMap(set -> set.job(id));
+      Optional<Job> job = jobSet.flatMap(set -> set.job(id));
       if (job.isEmpty()) {
         statuses.complete = false;
         continue;
       }
       statuses.answer.putJobStates(text, job.get().state());
       if (!job.get().ended()) {
-        statuses.fresh &= sets.fresh(jobSetOf.get());
-        jobSetOf.get()
+        statuses.fresh &= sets.fresh(jobSet.get());
+        jobSet.get()
             .subscription()
             .stale()
             .ifPresent(stale -> statuses.asOfMs = Math.min(statuses.asOfMs, stale.asOfMs()));

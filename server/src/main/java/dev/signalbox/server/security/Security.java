@@ -31,7 +31,6 @@ import dev.signalbox.server.security.identity.StoreService;
 import dev.signalbox.server.security.ratelimit.RateLimitService;
 import dev.signalbox.server.security.ratelimit.RateLimiter;
 import dev.signalbox.server.security.rotation.KeyRotation;
-import dev.signalbox.sso.SsoService;
 import dev.signalbox.server.service.Services;
 import dev.signalbox.server.service.job.SubmissionRules;
 import java.io.IOException;

@@ -1,6 +1,5 @@
 package dev.signalbox.server.worker;
 
-import dev.signalbox.kubernetes.WorkflowRuns;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Blob;
 import dev.signalbox.core.machine.Command;

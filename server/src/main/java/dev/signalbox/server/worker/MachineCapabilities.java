@@ -12,7 +12,6 @@ import dev.signalbox.server.platform.disk.Disk;
 import dev.signalbox.server.worker.session.CapabilityChecks;
 import dev.signalbox.worker.background.Uncaught;
 import dev.signalbox.worker.engine.docker.DockerProbe;
-import dev.signalbox.kubernetes.pod.KubernetesProbe;
 import dev.signalbox.worker.engine.process.Supervisors;
 import dev.signalbox.worker.user.OsUser;
 import dev.signalbox.worker.user.Subprocess;

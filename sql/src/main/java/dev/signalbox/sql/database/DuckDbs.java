@@ -208,7 +208,7 @@ public final class DuckDbs {
     @Override
     public void resume(boolean reads, StderrLog terminal)
         throws RejectedException, InterruptedException {
-      DatabaseLock acquireLock = acquireLock(path, reads, terminal);
+      DatabaseLock acquired = acquireLock(path, reads, terminal);
       try {
         lock =
             open(
@@ -216,12 +216,12 @@ public final class DuckDbs {
                 terminal,
                 () -> {
                   engine.attach(path, name, reads);
-                  return acquireLock;
+                  return acquired;
                 });
         readOnly = reads;
       } finally {
         if (lock == null) {
-          release(acquireLock);
+          release(acquired);
         }
       }
     }

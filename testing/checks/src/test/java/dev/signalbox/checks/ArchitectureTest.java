@@ -37,6 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
+// Exempt from file-length: all rules share one slow import of the classes.
 /** Checks the dependencies between modules and layers, and that core is deterministic. */
 final class ArchitectureTest {
   private static final String ROOT = "dev.signalbox.";

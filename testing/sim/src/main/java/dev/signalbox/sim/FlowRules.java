@@ -316,14 +316,14 @@ final class FlowRules {
     boolean succeeded = state == TaskState.SUCCEEDED;
     if (spec.isApproval()) {
       AnswerApproval answer = answers.get(ref);
-      boolean isRetryable =
+      boolean maySucceed =
           answer != null
               ? answer.approved()
               : stopped.contains(ref) && spec.get(TaskOption.ON_TIMEOUT) == OnTimeout.SUCCEED;
       boolean mayEnd =
           answer != null || stopped.contains(ref) || isStopped(ref) || attempts(ref).isEmpty();
       Violation.unless(
-          succeeded ? isRetryable : mayEnd, "approval", ref, " is ", state, " without cause");
+          succeeded ? maySucceed : mayEnd, "approval", ref, " is ", state, " without cause");
     }
     long successes =
         attempts(ref).stream().filter(each -> each.state() == AttemptState.SUCCEEDED).count();

@@ -36,7 +36,7 @@ final class Places {
     long dueMs = nextDueMs();
     if (dueMs <= world.nextMs()) {
       world.advanceTo(dueMs);
-      all.forEach(place -> place.place().advance(world.trueMs()));
+      all.forEach(place -> place.processes().advance(world.trueMs()));
     } else {
       world.step();
     }
@@ -44,7 +44,7 @@ final class Places {
 
   private long nextDueMs() {
     return all.stream()
-        .mapToLong(place -> place.place().nextDueMs().orElse(Long.MAX_VALUE))
+        .mapToLong(place -> place.processes().nextDueMs().orElse(Long.MAX_VALUE))
         .min()
         .orElse(Long.MAX_VALUE);
   }

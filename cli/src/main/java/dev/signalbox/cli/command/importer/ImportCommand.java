@@ -1,9 +1,6 @@
 package dev.signalbox.cli.command.importer;
 
 import dev.signalbox.spi.Extensions;
-import dev.signalbox.importers.AirflowImport;
-import dev.signalbox.importers.CrontabFiles;
-import dev.signalbox.importers.OptimusFiles;
 import dev.signalbox.cli.session.CommandGroup;
 import dev.signalbox.cli.session.HelpOption;
 import dev.signalbox.cli.session.NamespaceOption;
@@ -13,8 +10,6 @@ import dev.signalbox.cli.terminal.CliException;
 import dev.signalbox.cli.terminal.ExitCode;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.text.Times;
-import dev.signalbox.importers.optimus.OptimusImport;
-import dev.signalbox.importers.optimus.OptimusImport.Imported;
 import java.nio.file.Path;
 import java.time.ZoneOffset;
 import java.util.Map;

@@ -4,7 +4,6 @@ import dev.signalbox.cli.command.importer.ImportExtension;
 import dev.signalbox.spi.Extensions;
 import dev.signalbox.api.v1.ApplyJobsRequest;
 import dev.signalbox.api.v1.JobDocument;
-import dev.signalbox.importers.CommitImport;
 import dev.signalbox.cli.session.ProcessContext;
 import dev.signalbox.cli.source.CommitFiles;
 import dev.signalbox.cli.source.JobFiles;

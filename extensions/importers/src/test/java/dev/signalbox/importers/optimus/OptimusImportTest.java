@@ -8,7 +8,6 @@ import dev.signalbox.core.job.TriggerRule;
 import dev.signalbox.jobfile.AssetSource;
 import dev.signalbox.jobfile.JobFile;
 import dev.signalbox.jobfile.JobFile.Result.Good;
-import dev.signalbox.jobfile.JobFileTest;
 import dev.signalbox.importers.optimus.OptimusImport.Imported;
 import dev.signalbox.importers.optimus.OptimusImport.ImportedJob;
 import dev.signalbox.jobfile.template.Templates;

@@ -3,7 +3,6 @@ package dev.signalbox.jobfile.yaml;
 import java.util.stream.Collectors;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.signalbox.importers.optimus.OptimusFields;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,6 @@
 package dev.signalbox.server.platform.bucket;
 
 import dev.signalbox.spi.Extensions;
-import dev.signalbox.s3.S3Bucket;
 import dev.signalbox.server.platform.config.BucketUrl;
 import dev.signalbox.server.platform.config.S3Config;
 import java.io.IOException;

@@ -4,7 +4,6 @@ import dev.signalbox.core.job.Container;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.validation.DefaultEngines;
 import dev.signalbox.core.validation.Engines;
-import dev.signalbox.kubernetes.argo.Workflows;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;

@@ -9,7 +9,6 @@ import dev.signalbox.core.validation.Engines;
 import dev.signalbox.server.platform.tls.TlsDirectory;
 import dev.signalbox.worker.engine.docker.DockerCliConfig;
 import dev.signalbox.worker.engine.docker.DockerHost;
-import dev.signalbox.kubernetes.pod.KubernetesEngine;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;

@@ -1,8 +1,6 @@
 package dev.signalbox.server.security.identity;
 
 import dev.signalbox.spi.Extensions;
-import dev.signalbox.secrets.AwsSecretsClient;
-import dev.signalbox.secrets.VaultClient;
 import dev.signalbox.api.v1.AuditEntry;
 import dev.signalbox.core.access.SecretLocation;
 import dev.signalbox.core.access.TaskSecrets;

@@ -13,7 +13,6 @@ import dev.signalbox.core.token.SecretSeal;
 import dev.signalbox.server.rpc.OperationTable;
 import dev.signalbox.server.rpc.ServiceException;
 import dev.signalbox.server.security.auth.AuthStore;
-import dev.signalbox.sso.Urls;
 import dev.signalbox.server.service.common.RunMessages;
 import java.util.List;
 import java.util.Optional;

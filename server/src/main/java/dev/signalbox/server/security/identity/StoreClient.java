@@ -38,7 +38,7 @@ public interface StoreClient {
       return new StoreException(reason, false);
     }
 
-    boolean isTemporary() {
+    public boolean isTemporary() {
       return temporary;
     }
   }

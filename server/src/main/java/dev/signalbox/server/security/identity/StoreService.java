@@ -12,7 +12,6 @@ import dev.signalbox.core.job.Identity;
 import dev.signalbox.server.platform.tls.Pem;
 import dev.signalbox.server.rpc.OperationTable;
 import dev.signalbox.server.security.auth.AuthStore;
-import dev.signalbox.sso.Urls;
 import dev.signalbox.server.service.secret.SecretStores;
 import java.security.cert.CertificateException;
 import java.util.Optional;

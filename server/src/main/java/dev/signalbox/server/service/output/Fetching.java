@@ -99,7 +99,7 @@ public final class Fetching {
     Filling filling =
         new Filling(
             longRow ->
-                new FetchPage.Room(
+                new FetchPage.PageOptions(
                     pageBytes, sizing, rowForm, rules.get(), request.getRepeatHeads(), longRow),
             turn,
             client,
@@ -122,7 +122,7 @@ public final class Fetching {
    * and the client asks again
    */
   private record Filling(
-      IntFunction<FetchPage.Room> room, CpuPermits turn, Presence client, long longRowDeadlineNs) {}
+      IntFunction<FetchPage.PageOptions> room, CpuPermits turn, Presence client, long longRowDeadlineNs) {}
 
   private FetchPage.Filled fill(Run run, Token token, Filling how) throws InterruptedException {
     FetchPage.Filled page = how.turn().take(() -> fill(run, token, how.room().apply(0)));
@@ -140,7 +140,7 @@ public final class Fetching {
     return whole;
   }
 
-  private FetchPage.Filled fill(Run run, Token token, FetchPage.Room room) {
+  private FetchPage.Filled fill(Run run, Token token, FetchPage.PageOptions room) {
     return FetchPage.fill(run, token.cursor(), output, room, token.holdsDelivered());
   }
 

@@ -81,7 +81,7 @@ public final class Reading implements AutoCloseable {
             run.get(),
             token.cursor(),
             output,
-            new FetchPage.Room(
+            new FetchPage.PageOptions(
                 Integer.MAX_VALUE,
                 response -> 0,
                 RowForm.MESSAGES,

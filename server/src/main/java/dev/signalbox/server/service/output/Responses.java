@@ -138,7 +138,7 @@ public final class Responses {
   }
 
   /** Skips the first {@code from} responses, then collects up to {@code bytesMax} bytes. */
-  private static final class Collector implements RowMessages.Taker {
+  private static final class Collector implements RowMessages.RowSink {
     private final Response blank;
     private final int from;
     private final int bytesMax;

@@ -162,7 +162,7 @@ public final class ResultRows {
     return row.hasRemaining() ? Optional.empty() : Optional.of(FrameCodec.rows(row.array()));
   }
 
-  private static final class Page implements RowMessages.Taker {
+  private static final class Page implements RowMessages.RowSink {
     private final RowWindow.Builder window = RowWindow.newBuilder();
     private final int rowsMax;
     private int skip;

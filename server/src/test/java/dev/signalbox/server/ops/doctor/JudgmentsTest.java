@@ -13,7 +13,6 @@ import dev.signalbox.core.auth.NodeIdentity;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.server.platform.config.Address;
 import dev.signalbox.wire.doctor.Checks;
-import dev.signalbox.kubernetes.pod.KubernetesProbe;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;

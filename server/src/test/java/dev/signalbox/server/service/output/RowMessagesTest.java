@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-final class RowMessagesTest implements RowMessages.Taker {
+final class RowMessagesTest implements RowMessages.RowSink {
   private final List<Row> rows = new ArrayList<>();
 
   @Override

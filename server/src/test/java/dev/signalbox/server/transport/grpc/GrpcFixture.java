@@ -1,8 +1,6 @@
 package dev.signalbox.server.transport.grpc;
 
 import dev.signalbox.core.run.RunId;
-import dev.signalbox.sqlflow.SqlFlowLimits;
-import dev.signalbox.sqlflow.SqlFlowService;
 import dev.signalbox.server.platform.tls.Binding;
 import dev.signalbox.server.platform.tls.ServerTls;
 import dev.signalbox.server.rpc.Gate;
@@ -36,6 +34,7 @@ import org.junit.jupiter.api.AfterEach;
  * A real gRPC server backed by a fake replica, and a channel to it. It rejects users' calls until
  * the test opens the gate.
  */
+@SuppressWarnings("this-escape") // See registerMore.
 public abstract class GrpcFixture {
   protected static final RunId FIRST = new RunId(1);
 

@@ -7,6 +7,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.nio.charset.StandardCharsets;
 import java.io.IOException;
 import java.util.List;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.Test;
@@ -23,12 +24,15 @@ import dev.signalbox.api.v1.Run;
 @Tag("slow")
 class HttpTasksTest {
   private static final String TASKS = """
-      list: {script: 'echo ''names=["a&é", "${secrets.key}"]'' >>"$SIGNALBOX_VALUES"'}
+      list:
+        script: |
+          echo 'names=["a&é", "b"]' >>"$SIGNALBOX_VALUES"
+          echo 'text=$''{secrets.key}' >>"$SIGNALBOX_VALUES"
       each:
         needs: list
         for-each: ${tasks.list.names}
         runs-on: remote
-        http: {url: URL, query: {name: "${each}"}, headers: {Authorization: "Bearer ${secrets.key}"}}
+        http: {url: URL, query: {name: "${each}", text: "${tasks.list.text}"}, headers: {Authorization: "Bearer ${secrets.key}"}}
       get: {runs-on: remote, http: {url: URL, save: page}, artifacts: page}
       show: {needs: get, runs-on: server, if: tasks.get.status == 200, command: [cat, page]}
       """;
@@ -50,7 +54,7 @@ class HttpTasksTest {
       Run run = runs.run("etl", TASKS.replace("URL", url));
 
       assertThat(run.getState()).as(run.toString()).isEqualTo("SUCCEEDED");
-      assertThat(received).containsExactlyInAnyOrder("name=a&é Bearer the-api-key", "name=${secrets.key} Bearer the-api-key", "null null");
+      assertThat(received).containsExactlyInAnyOrder("name=a&é&text=${secrets.key} Bearer the-api-key", "name=b&text=${secrets.key} Bearer the-api-key", "null null");
       assertThat(runs.log(run.getId(), "show")).contains("null null");
       assertThat(run.getTasksList().stream().filter(task -> task.getName().startsWith("each.")).map(task -> runs.log(run.getId(), task.getName())))
           .hasSize(2).allMatch(log -> log.contains("Bearer") && !log.contains("the-api-key"));
@@ -60,6 +64,18 @@ class HttpTasksTest {
       assertThatThrownBy(() -> runs.submit("reports", "a: {http: {url: " + url + "}}")).hasMessageContaining("uses the engine process");
     } finally {
       service.stop(0);
+    }
+  }
+
+  @Test
+  void anotherToolsHttpSectionIsNotAJob() throws Exception {
+    Path jobs = Files.createDirectory(temp.resolve("jobs"));
+    Files.writeString(jobs.resolve("ping.yaml"), "http: {url: 'https://example.com/'}");
+    Files.writeString(jobs.resolve("proxy.yaml"), "http: {routers: {web: {service: web}}}");
+    try (SecuredServer server = SecuredServer.embedded(temp.resolve("data"))) {
+      var result = server.cli(server.admin, "validate", jobs.toString());
+      assertThat(result.exitCode()).as(result.toString()).isZero();
+      assertThat(result.out()).contains("ping");
     }
   }
 

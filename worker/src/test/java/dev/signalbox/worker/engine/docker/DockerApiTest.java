@@ -7,7 +7,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.signalbox.kubernetes.pod.FakeApiServer;
 import org.junit.jupiter.api.Test;
 
 /** Tests responses from a proxy in front of the daemon. */

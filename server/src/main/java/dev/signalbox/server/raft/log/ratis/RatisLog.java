@@ -58,8 +58,8 @@ public final class RatisLog implements Log {
   private final PendingEntries waiting = new PendingEntries();
   private final CompletableFuture<Throwable> failed = new CompletableFuture<>();
   private final RatisGroup group;
-  private final AtomicLong underWayBytes = new AtomicLong();
-  private final AtomicLong underWay = new AtomicLong();
+  private final AtomicLong inFlightBytes = new AtomicLong();
+  private final AtomicLong inFlight = new AtomicLong();
   private final Snapshotter snapshotter;
 
   /** Submits queued entries and reopens a failed Raft server. Its thread starts on first use. */
@@ -190,7 +190,7 @@ public final class RatisLog implements Log {
   }
 
   private boolean fits(Proposal proposal) {
-    return gate.fits(underWayBytes.get() + proposal.entry().length);
+    return gate.fits(inFlightBytes.get() + proposal.entry().length);
   }
 
   private CompletionStage<Void> submit(Proposal proposal) {
@@ -202,22 +202,22 @@ public final class RatisLog implements Log {
     if (!hasRoomInFlight(proposal)) {
       return rejected(Kind.OVERLOADED, "too many entries are in progress");
     }
-    underWay.incrementAndGet();
-    underWayBytes.addAndGet(bytes);
+    inFlight.incrementAndGet();
+    inFlightBytes.addAndGet(bytes);
     CompletableFuture<Void> result = proposal.result();
     CompletionStage<Void> counted =
         result.whenComplete(
             (done, failure) -> {
-              underWay.decrementAndGet();
-              underWayBytes.addAndGet(-bytes);
+              inFlight.decrementAndGet();
+              inFlightBytes.addAndGet(-bytes);
             });
     node.submit(proposal);
     return counted;
   }
 
   private boolean hasRoomInFlight(Proposal proposal) {
-    return underWay.get() < IN_FLIGHT_MAX
-        && underWayBytes.get() + proposal.entry().length <= IN_FLIGHT_BYTES_MAX;
+    return inFlight.get() < IN_FLIGHT_MAX
+        && inFlightBytes.get() + proposal.entry().length <= IN_FLIGHT_BYTES_MAX;
   }
 
   private static CompletionStage<Void> rejected(Kind kind, String why) {
