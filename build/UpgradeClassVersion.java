@@ -40,7 +40,8 @@ final class UpgradeClassVersion {
   }
 
   private static byte[] modern(JarFile jar, byte[] bytes) {
-    // Merging two types needs their common ancestor, which may be in the same jar.
+    // Generating stack maps needs the common superclass of two types, so this resolver looks
+    // classes up in the jar first.
     ClassHierarchyResolver hierarchy =
         ClassHierarchyResolver.ofResourceParsing(
                 type -> {

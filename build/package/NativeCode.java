@@ -18,7 +18,10 @@ import java.util.stream.Stream;
 final class NativeCode {
   private static final Pattern LIBRARY = Pattern.compile(".*\\.(so(\\.\\d+)*|dll|dylib|jnilib)");
 
-  /** Systems whose libraries have the same file header as those for Linux with glibc. */
+  /**
+   * Matches the paths of libraries for musl, BSD and Android. They must be recognized by path,
+   * because their file header is the same as for Linux with glibc.
+   */
   private static final Pattern OTHER_SYSTEM = Pattern.compile("(?i)musl|bsd|android");
 
   /** How a library starts, in hex: 64-bit ELF with its e_machine, or 64-bit or universal Mach-O. */

@@ -54,9 +54,11 @@ final class RehearseCommand implements Callable<Integer> {
             List.of("auth", "init", "--no-enforce", "--server", server),
             List.of("run", "--json", file),
             List.of("status", "r1"));
-    // Starts no real server, but loads the classes that start one.
+    // Load the classes that start a local server, so that they enter the AOT cache. With "true" as
+    // the launcher program, no real server starts.
     new LauncherStarter("true", context.environment()).start(Path.of(dataDir, "rehearsed"));
-    // The user's own logins must be neither used nor changed.
+    // Use a separate configuration directory, so that the commands neither use nor change the
+    // user's saved logins.
     var own =
         new ProcessContext(
             Map.of("XDG_CONFIG_HOME", Path.of(dataDir, "config").toString()),

@@ -103,7 +103,8 @@ public final class Link implements AutoCloseable {
         tries++;
         Duration limit = hasAnswered() ? retryPeriod.after() : retryPeriod.beforeFirst();
         Duration took = Duration.ofNanos(nanoTime.getAsLong() - startedAt);
-        // No call takes longer than its deadline, unless this process was stopped, as by Ctrl-Z.
+        // Count at most the call's deadline against the retry period. Any time beyond that means
+        // this process was suspended, as by Ctrl-Z.
         waited = waited.plus(took.compareTo(deadline) < 0 ? took : deadline);
         boolean over = tries >= endpoint.servers() && waited.compareTo(limit) >= 0;
         if (over || !Failures.isConnection(e)) {
@@ -243,7 +244,8 @@ public final class Link implements AutoCloseable {
    */
   private boolean check(ManagedChannel fresh) {
     StaleNotice header = new StaleNotice(notice -> {});
-    // The short timeout is for failover. A lone server on a busy machine is worth waiting for.
+    // With several servers, use a short timeout to fail over quickly. With only one, wait longer,
+    // because it may just be busy.
     Duration timeout = endpoint.servers() > 1 ? CHECK_TIME : CALL_TIME;
     String dataDir = "";
     try {

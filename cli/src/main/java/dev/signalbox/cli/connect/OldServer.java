@@ -214,18 +214,24 @@ public final class OldServer implements ClientInterceptor {
     }
   }
 
-  /** The first release reports job files, job names and namespaces as invalid arguments. */
+  /**
+   * Whether an INVALID_ARGUMENT failure comes from a server of Signalbox's first release, which
+   * rejects job files, job names and namespaces in that way.
+   */
   static boolean rejectedAsInvalid(StatusRuntimeException failure, Channel channel) {
     try {
       return failure.getStatus().getCode() == Status.Code.INVALID_ARGUMENT
           && isFirstRelease(channel);
     } catch (StatusRuntimeException e) {
-      // The server is unreachable now; its rejection is still the best explanation.
+      // The probe for the server's release failed, so let the caller report the original error.
       return false;
     }
   }
 
-  /** Blames an old server if it rejects a job file key that this client accepts. */
+  /**
+   * Returns a "server too old" error if the server rejected a job file key that this client
+   * accepts. Otherwise returns the rejection unchanged.
+   */
   public static CliException explainValidJob(CliException rejection, String server) {
     String line = rejection.line();
     boolean unknownKey =

@@ -100,7 +100,8 @@ public final class RemoteEndpoint implements Endpoint {
   }
 
   /**
-   * A server that accepts connections but never responds must not prevent failover to the others.
+   * Requires a probe of each new connection if there are several servers. Otherwise a server that
+   * accepts connections but never responds would prevent failover.
    */
   @Override
   public boolean mustBeChecked() {

@@ -21,7 +21,10 @@ final class AdoptedResults extends ResultFilter {
 
   private final Map<String, Counts> tasks = new HashMap<>();
 
-  /** One task's counters. Each result header, row and statement end counts as one item. */
+  /**
+   * Counts a task's result items that were shown, and those still to skip when its output is
+   * replayed. Each result header, row and statement end is one item.
+   */
   private static final class Counts {
     long shown;
     long repeated;

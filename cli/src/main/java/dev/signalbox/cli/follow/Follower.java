@@ -32,7 +32,10 @@ public final class Follower {
   private volatile String token;
   private volatile Duration wait = WAIT;
 
-  /** True until the first fetch, whose token may point into the middle of a result. */
+  /**
+   * Whether the next fetch is the first. It may resume in the middle of a SQL result, so it can ask
+   * the server to repeat the column headers.
+   */
   private boolean first = true;
 
   /** Set when the last page has been shown. */

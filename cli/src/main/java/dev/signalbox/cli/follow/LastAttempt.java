@@ -175,7 +175,7 @@ final class LastAttempt extends ResultFilter {
           Files.deleteIfExists(file);
         }
       } catch (IOException e) {
-        // The file is deleted when the program exits.
+        // Ignored: the temporary file is also registered with deleteOnExit.
         return;
       }
     }

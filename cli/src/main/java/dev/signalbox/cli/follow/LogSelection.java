@@ -227,7 +227,10 @@ public final class LogSelection {
     private int count;
     private boolean full = options.tail() == 0;
 
-    /** How many lines to request. One extra line shows whether the oldest line is complete. */
+    /**
+     * Returns how many log lines to request next. Long lines arrive in pieces, so one extra is
+     * requested to see whether the oldest line has an earlier piece.
+     */
     int windowLines() {
       long missing = (long) options.tail() - count + (searches() ? 0 : 1);
       return Math.clamp(missing, found.size() > count ? WINDOW_LINES / 100 : 1, WINDOW_LINES);

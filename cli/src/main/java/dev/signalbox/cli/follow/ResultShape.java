@@ -58,7 +58,8 @@ public record ResultShape(
       int retries = task.getSql().getRetryStatement() ? 0 : task.getRetry().getCount();
       attempts.put(task.getName(), task.getRepeats() ? LastAttempt.MAY_REPEAT : retries + 1);
     }
-    // The first task is enough: machine-readable formats do not support results of several tasks.
+    // The data source's column typing matters only to machine-readable formats. Those support only
+    // one task's results, so the first task's data source is enough.
     String datasource = tasks.isEmpty() ? "" : tasks.getFirst().getSql().getDatasource();
     return new ResultShape(format, limit, of(datasource).typing(), attempts, pictures);
   }

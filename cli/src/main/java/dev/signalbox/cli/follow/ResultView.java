@@ -60,7 +60,7 @@ public final class ResultView implements FollowView {
           if (response.getStatementEnd().getError().isEmpty()) {
             results.end(response);
           } else {
-            // The SQL program itself reports the error and its position on stderr.
+            // Do not print the error here: the task's stderr already has it, with its position.
             results.failed();
           }
         }

@@ -113,8 +113,8 @@ public final class TextView implements FollowView {
     }
     boolean news = starts || (!ofAttempt && !state.equals("RUNNING") && !QUIET.contains(state));
     boolean ofRun = response.getTask().isEmpty() && !QUIET.contains(state);
-    // On a terminal, the progress display shows state changes, but keeps no record of a failed
-    // attempt.
+    // Always print a line for a failed attempt, because the live progress display shows only
+    // current states. Other changes get a line only if there is no such display.
     if ((ofAttempt && BAD_ATTEMPT.contains(state)) || (!screen.isLive() && (news || ofRun))) {
       screen.errLine(statusLine(response));
     }
@@ -199,7 +199,8 @@ public final class TextView implements FollowView {
       var size = screen.terminal().size();
       List<SafeText> last =
           frame.lines(progress, clock.instant(), size.columns(), size.lines() - 2, beat);
-      // Drop the run's own line, because the summary follows.
+      // Omit the display's last line, which shows the run's overall status, because the command
+      // prints a summary next.
       screen.frame(last.subList(0, last.size() - 1));
     }
     screen.release();

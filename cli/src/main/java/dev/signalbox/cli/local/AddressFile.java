@@ -37,8 +37,8 @@ public final class AddressFile {
   }
 
   /**
-   * False if no server holds the directory's lock. The address then leads to a tunnel, or to the
-   * server from whose directory this one was copied.
+   * Whether a server may hold the data directory's lock. If none does, the address file is stale
+   * even if its address accepts connections, as with a tunnel or a copied directory.
    */
   static boolean mayBeHeld(Path dataDir) {
     try (FileChannel file = FileChannel.open(dataDir.resolve("server.lock"))) {

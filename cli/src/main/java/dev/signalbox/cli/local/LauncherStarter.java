@@ -40,7 +40,10 @@ public final class LauncherStarter implements ServerStarter {
     return dataDir.resolve("log").resolve("server.log");
   }
 
-  /** Call this before creating anything for a server. The launcher has the same check. */
+  /**
+   * Fails unless this machine runs Linux, which servers require. Call this before creating a
+   * server's files. The launcher script has the same check.
+   */
   public static void requireLinux() {
     if (!"Linux".equals(System.getProperty("os.name"))) {
       throw new CliException(

@@ -61,7 +61,10 @@ public final class LocalServer implements Endpoint {
     return true;
   }
 
-  /** Long enough to silently restart a server that has exited while idle. */
+  /**
+   * How long the local server may be unreachable before the user is notified. It is long enough to
+   * silently restart a server that exited because it was idle.
+   */
   @Override
   public Duration quietTime() {
     return NOTICE_AFTER;
@@ -74,8 +77,8 @@ public final class LocalServer implements Endpoint {
 
   private InetSocketAddress start() {
     if (credentials().usesTls() && !ownerLives()) {
-      // A server started here would lack its configuration, and use an address unknown to its
-      // clients.
+      // Never auto-start the server of a secured cluster. It would lack its usual configuration,
+      // and listen on an address that its clients do not know.
       throw new CliException(
           ExitCode.UNREACHABLE,
           ErrorCode.CLUSTER_SERVER_STOPPED,
@@ -92,7 +95,8 @@ public final class LocalServer implements Endpoint {
         return alive.get();
       }
       if (!node.isAlive() && !ownerLives()) {
-        // The server lost the lock to another one that has since exited, or it cannot start at all.
+        // The new server has exited. It may have lost the data directory's lock to another server
+        // that is also gone now, so try a few times before reporting that it cannot start.
         if (starts == STARTS_MAX) {
           throw ended(node);
         }
@@ -111,7 +115,10 @@ public final class LocalServer implements Endpoint {
     }
   }
 
-  /** Whether the process that last locked the directory is alive, so starting or stopping. */
+  /**
+   * Whether the server process that last locked the data directory is still alive. If it accepts no
+   * connections, it is starting or stopping.
+   */
   private boolean ownerLives() {
     return owner(dataDir).map(ProcessHandle::isAlive).orElse(false)
         && AddressFile.mayBeHeld(dataDir);

@@ -75,7 +75,8 @@ public final class ZshCompletion {
         .findFirst()
         .ifPresent(each -> all.add("*" + value(each)));
     if (all.stream().noneMatch(each -> each.startsWith("*:"))) {
-      // Without this, zsh completes no option after a run id or a name.
+      // Add a catch-all for positional arguments. Without one, zsh completes no option after an
+      // argument such as a run id.
       all.add("*: :()");
     }
     return all;

@@ -187,7 +187,8 @@ public final class LocalPaths {
     } else if (!task.workdir().isEmpty()) {
       return;
     } else if (writer.isPresent() && !isAsset(path)) {
-      // No warning if a task output names the file, because that passes it to later tasks.
+      // Do not warn if the writing task contains "=PATH". That suggests it sets a task output to
+      // the path, which passes the file to later tasks.
       if (TaskTexts.of(writer.get()).noneMatch(text -> text.contains("=" + path))) {
         warn(
             task,

@@ -11,10 +11,12 @@ final class IdleJobs {
   private IdleJobs() {}
 
   /**
-   * Removes the triggers that would start the jobs.
-   * @param started the job that the test starts itself, which gets no dataset trigger; or empty
-   * @param scheduled whether a scheduled job keeps a schedule that never fires, so that its runs
-   * keep their time zone and inherit the calling run's data interval
+   * Returns copies of the jobs whose schedules start no runs.
+   * @param started the job that the test submits itself, which also loses its dataset trigger; or
+   * empty
+   * @param scheduled whether to replace each schedule with one that never fires, instead of
+   * removing it. The job then keeps its time zone, and inherits the data interval of a run whose
+   * task starts it
    */
   static List<JobDefinition> of(List<JobDefinition> jobs, String started, boolean scheduled) {
     return jobs.stream().map(job -> of(job, started, scheduled)).toList();

@@ -295,7 +295,10 @@ public final class JobTesting {
     test.expected().alerts().forEach((channel, events) -> alerts(cluster, channel, events));
   }
 
-  /** The jobs without schedules. A job that the test submits also loses its dataset trigger. */
+  /**
+   * Returns the jobs with their schedules disabled, so that no scheduled run disturbs the test. A
+   * job that the test submits directly also loses its dataset trigger.
+   */
   private List<JobDefinition> idleJobs(boolean scheduled) {
     return IdleJobs.of(jobs, startsByUpdates() ? "" : fullName(test.job()), scheduled);
   }

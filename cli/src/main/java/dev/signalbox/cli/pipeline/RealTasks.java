@@ -81,8 +81,8 @@ final class RealTasks {
       lineage.addAll(outer);
       names.addAll(lineage);
       List<String> stubs = lineage.stream().flatMap(each -> stubs(each, true)).toList();
-      // A nested job's loop items must not match dots, or a misspelled task name in that job would
-      // be accepted as an item.
+      // If a loop runs a nested job, its item wildcard must not match dots. Otherwise a stub named
+      // "loop.item.typo" would pass as an item, instead of being reported as an unknown task.
       boolean nested = task.action() instanceof Action.JobCall;
       lineage.stream()
           .flatMap(each -> stubs(each, !nested && each.equals(name)))

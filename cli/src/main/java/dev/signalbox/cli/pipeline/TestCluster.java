@@ -67,7 +67,10 @@ import org.jspecify.annotations.Nullable;
  * time, and ends attempts as their stubs specify.
  */
 final class TestCluster {
-  /** The simulated worker has the id of the server that hosts the default database. */
+  /**
+   * The simulated worker. Tasks on the default database must run on the server that hosts it, so
+   * the worker has that server's id.
+   */
   private static final WorkerId WORKER = new WorkerId("n1");
 
   private static final int PLENTY = 1_000_000;
@@ -88,13 +91,19 @@ final class TestCluster {
   private final Stubs stubs;
   private final PriorityQueue<Ending> endings = new PriorityQueue<>();
 
-  /** Attempts with a duration, which must be reported as started so that they can time out. */
+  /**
+   * The assigned attempts that still need a start report. Only those whose stub takes simulated
+   * time get one, so that they can time out.
+   */
   private final List<AttemptKey> starting = new ArrayList<>();
 
   private final Map<String, ScheduleTimes> schedules = new HashMap<>();
   private final Coverage coverage;
 
-  /** The scheduled times by job. The runs are not kept, because a year can have half a million. */
+  /**
+   * The scheduled times that started a run, by job. The runs themselves are not stored, because a
+   * simulated year can have half a million.
+   */
   private final Map<String, List<String>> ticks = new HashMap<>();
 
   private final Map<String, Integer> runs = new HashMap<>();
@@ -269,7 +278,10 @@ final class TestCluster {
     return state.alerts().outbox(channel).map(TestCluster::counts);
   }
 
-  /** Tests deliver no alerts, so the outbox still has all of them. */
+  /**
+   * Counts a channel's alerts by event. The simulation never delivers alerts, so all of them are
+   * still in the channel's outbox.
+   */
   private static Map<String, String> counts(Outbox box) {
     Map<String, String> counts = new TreeMap<>();
     for (AlertEvent event : AlertEvent.values()) {
@@ -319,8 +331,8 @@ final class TestCluster {
     if (state.nextDueMs().orElse(Long.MAX_VALUE) <= nowMs) {
       apply(new ClusterCommand.PassTime());
     }
-    // Repeat, because a task that waits for a ready dataset ends on assignment and can unblock
-    // others.
+    // Assign tasks repeatedly. A task that only waits for a dataset ends as soon as it is assigned
+    // if that dataset is ready, which can make further tasks ready.
     boolean assigned;
     do {
       assigned =
@@ -406,7 +418,8 @@ final class TestCluster {
   private void start(AttemptKey key, int task) {
     Run run = state.run(key.run()).orElse(null);
     if (run == null) {
-      // The run has already ended, because its last task waited for a dataset that was ready.
+      // There is nothing to simulate. The task only waited for a dataset that was already ready, so
+      // assigning it ended both the task and its run.
       return;
     }
     End end = (isTested(run.id()) ? stubs : Stubs.NONE).end(run, task, key.number(), nowMs);

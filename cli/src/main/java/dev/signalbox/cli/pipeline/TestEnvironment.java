@@ -20,7 +20,10 @@ public record TestEnvironment(
   /** A placeholder for data sources of stubbed tasks, which must exist to register the job. */
   private static final Source UNUSED = new Source("duckdb::memory:", "", "");
 
-  /** The user and the name of the password's secret may be empty. */
+  /**
+   * A data source's connection settings. {@code passwordSecret} names the secret with the password.
+   * It and {@code user} may be empty.
+   */
   public record Source(String url, String user, String passwordSecret) {}
 
   /**

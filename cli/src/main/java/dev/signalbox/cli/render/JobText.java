@@ -22,7 +22,10 @@ import java.util.Map;
 
 /** Formats registered jobs and their changes as text. */
 public final class JobText {
-  /** In a narrower terminal, owners and tags would leave no room for the schedule. */
+  /**
+   * The minimum terminal width for showing the job list's OWNER and TAGS columns. Below it, they
+   * would leave no room for the schedule.
+   */
   private static final int LABELS_WIDTH_MIN = 130;
 
   private final Style style;
@@ -144,7 +147,7 @@ public final class JobText {
         Cell outcome = Cell.left((last.getState() + " " + last.getId()).strip());
         yield last.getState().equals("FAILED") ? outcome.with(style::red) : outcome;
       }
-      // An older server sends no description.
+      // Fall back to the raw schedule, because an older server sends no description of it.
       case "SCHEDULE" ->
           Cells.printable(
               job.getScheduleDescription().isEmpty()

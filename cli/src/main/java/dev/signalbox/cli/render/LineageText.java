@@ -59,7 +59,8 @@ public record LineageText(LineageGraph graph, Terminal terminal, ZoneId zone) {
   }
 
   /**
-   * Chooses at most one parent for each node, which breaks cycles. The rest go to {@code others}.
+   * Turns the graph into trees by choosing at most one parent for each node. A node's remaining
+   * parents are added to {@code others}.
    */
   private Map<String, List<String>> parents(
       Map<String, Map<String, String>> links, Map<String, List<String>> others) {
@@ -68,7 +69,8 @@ public record LineageText(LineageGraph graph, Terminal terminal, ZoneId zone) {
             .filter(node -> node.getDistance() == 0)
             .map(LineageText::label)
             .toList();
-    // A job and a dataset of the same name are both starts. Visit the parent first, for one tree.
+    // If the requested name is both a job and a dataset, there are two start nodes. If one links to
+    // the other, visit it first, so that both appear in one tree.
     boolean reverse = links.getOrDefault(starts.getLast(), Map.of()).containsKey(starts.getFirst());
     Map<String, List<String>> parents = new LinkedHashMap<>();
     Deque<String> queue = new ArrayDeque<>();

@@ -38,7 +38,10 @@ public final class RunDifferences {
    * @param right the second run's value
    */
   public record Difference(String path, String left, String right, boolean equal) {
-    /** Whether the value is a whole map as JSON, whose keys may also be compared one by one. */
+    /**
+     * Whether this property is a task's entire retry, limits or wait-for map, as JSON. Its keys may
+     * also be reported as separate differences.
+     */
     public boolean isWholeMap() {
       return path.matches("spec\\.tasks\\..*(?<!\\.env|\\.params)\\.(retry|limits|wait-for)")
           && (left + right).startsWith("{");

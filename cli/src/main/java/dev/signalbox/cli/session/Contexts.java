@@ -114,7 +114,10 @@ public record Contexts(String current, SortedMap<String, Context> all) {
         .resolve("signalbox/contexts.json");
   }
 
-  /** Uses the streaming parser, because a mapper would add a fifth to each command's start. */
+  /**
+   * Reads the saved logins. It uses Jackson's streaming parser, because an ObjectMapper would add
+   * 20% to each command's startup time.
+   */
   public static Contexts read(ProcessContext process) {
     Path file = file(process);
     String current = "";
@@ -138,7 +141,7 @@ public record Contexts(String current, SortedMap<String, Context> all) {
       }
       return new Contexts(current, all);
     } catch (IOException e) {
-      // The parser's own message may quote a token.
+      // Omit the JSON parser's message, because it may quote a secret API token from the file.
       String why = e instanceof JsonProcessingException ? "it is not valid JSON" : e.getMessage();
       throw CliException.usage(
           ErrorCode.CONTEXT_FILE_INVALID,

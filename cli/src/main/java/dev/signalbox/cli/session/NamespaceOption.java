@@ -69,8 +69,8 @@ public final class NamespaceOption {
   }
 
   /**
-   * Prefixes a job file's name with the user's namespace, if any. The file must then not declare
-   * another one.
+   * Prefixes a job file's default job name with the selected namespace, if any. The file must then
+   * not declare a different namespace.
    */
   public String document(ProcessContext context, String name) {
     String given = given(context);

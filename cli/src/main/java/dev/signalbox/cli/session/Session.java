@@ -78,8 +78,9 @@ public final class Session implements AutoCloseable {
     }
     Path dataDir = dataDir(context, options);
     if (options.needsExistingCluster() && LocalServer.isUnused(dataDir)) {
-      // Starting a local server would create a cluster in this directory, and the intended server
-      // could then not join another.
+      // Do not auto-start a local server for an auth or audit command. It would create a new
+      // cluster in this unused directory, so a server started there later could not join an
+      // existing one.
       throw new CliException(
           ExitCode.UNREACHABLE,
           ErrorCode.CLUSTER_SERVER_STOPPED,
@@ -156,7 +157,8 @@ public final class Session implements AutoCloseable {
       if (!e.is(ErrorCode.FORBIDDEN)) {
         throw e;
       }
-      // Ignore the denial. The command's main call reports which role is needed.
+      // The caller may not read the server's info, so treat the server as remote. If the command
+      // itself is denied too, its own error names the required role.
       return Optional.empty();
     }
     return Optional.of(info.getDataDir())

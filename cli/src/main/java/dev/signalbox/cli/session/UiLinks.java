@@ -62,7 +62,8 @@ public final class UiLinks {
       return Optional.of(info.getUiUrl());
     }
     String host = reached.getHostString().toLowerCase(Locale.ROOT);
-    // Without TLS, a server rejects names that it does not know, and accepts any IP address.
+    // Without TLS, the server rejects HTTP requests for host names that it does not know, but
+    // accepts any IP address. Put the IP address in the URL unless the name will be accepted.
     boolean accepted =
         info.getUiUrl().startsWith("https:")
             || host.equals("localhost")

@@ -21,7 +21,10 @@ public final class SqlShell {
   private static final Set<String> CHANGE_TABLES =
       Set.of("create", "drop", "alter", "use", "attach", "detach", "rename", "rollback", "commit");
 
-  /** Kept short, so that a busy database does not block typing after Tab. */
+  /**
+   * The timeout for loading table and column names for Tab completion. It is short so that a busy
+   * database does not block typing.
+   */
   private static final Duration COMPLETION_TIME = Duration.ofSeconds(3);
 
   private static final Duration DESCRIPTION_TIME = Duration.ofHours(1);

@@ -146,8 +146,8 @@ public final class AssetFiles implements AssetSource {
     } catch (IOException e) {
       return Optional.of("cannot check whether git ignores any assets: " + e.getMessage());
     }
-    // List dotfiles and shallow paths first, so that a cache directory cannot push .env off the
-    // list.
+    // The warning names only the first few files. Sort dotfiles and shallow paths first, so that a
+    // sensitive file such as .env is not hidden by a cache directory's files.
     ignored.sort(
         Comparator.comparing((String name) -> !name.matches("(.*/)?\\.[^/]*"))
             .thenComparingInt(name -> Path.of(name).getNameCount()));
@@ -232,8 +232,8 @@ public final class AssetFiles implements AssetSource {
       if (!holdsJobs) {
         data.add(file);
       } else if (JobDirectory.mayBeJob(name) && YamlKind.of(file) == YamlKind.JOB) {
-        // Skip job files, or editing one job would change all jobs, and an export would define them
-        // twice.
+        // Do not include job files as assets. Otherwise editing one job would change all jobs that
+        // send this directory, and an export would contain each job twice.
         continue;
       }
       sizes.put(name, Files.size(file));
@@ -268,7 +268,8 @@ public final class AssetFiles implements AssetSource {
         continue;
       }
       boolean fits = size <= room && small.size() + more.size() < Assets.COUNT_MAX;
-      // A project's .j2 files go into the archive, so that they are not rendered as templates.
+      // Assets selected with {root, paths, exclude} are not templates. Put their .j2 files in the
+      // archive, because embedded ones would be rendered.
       boolean verbatim = file.getKey().endsWith(Assets.TEMPLATE);
       if (!archivesAll && !verbatim && (allFit || (fits && size <= SMALL_BYTES_MAX))) {
         more.put(file.getKey(), bytes(directory.resolve(file.getKey())));

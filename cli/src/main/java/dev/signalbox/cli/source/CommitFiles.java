@@ -29,7 +29,8 @@ public final class CommitFiles {
     this.log = log;
     this.top = top;
     this.paths = paths;
-    // Git creates an empty directory only for a submodule.
+    // Find submodules as the empty directories: git tracks no empty directory, but creates one for
+    // each submodule that was not fetched.
     submodules =
         paths.stream()
             .filter(
@@ -41,8 +42,8 @@ public final class CommitFiles {
   }
 
   /**
-   * Lists a checkout's files. Under the rules of release 0.4, problems are warnings instead of
-   * errors.
+   * Lists a checkout's files. If {@code rules} selects Signalbox 0.4 compatibility, later checks
+   * log problems such as unfetched submodules instead of failing.
    */
   public static CommitFiles in(Path checkout, JobRules rules, Consumer<String> log)
       throws IOException {

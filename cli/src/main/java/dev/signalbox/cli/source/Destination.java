@@ -69,7 +69,8 @@ record Destination(boolean seesFiles, String worker, boolean hasDefaultDatabase)
       if (e.exitCode() != ExitCode.USAGE) {
         throw e;
       }
-      // The namespace has no policy, or the caller has no role in it. Submitting reports either.
+      // The namespace has no policy, or the caller has no role in it. Ignore that here, because
+      // submitting the job will fail with the proper error.
       return this;
     }
   }

@@ -125,7 +125,8 @@ final class GitIgnore {
                                 range ->
                                     range.group().charAt(0) > range.group().charAt(2) ? "$1" : "$0")
                             .replace('/', '\0')));
-    // Anchor the pattern explicitly, because the slash removed above would have anchored it.
+    // In git, a pattern that contains a slash matches only relative to its .gitignore. If a slash
+    // was replaced above, add a leading one to keep that meaning.
     return new FastIgnoreRule(
         adapted.indexOf('\0') < 0 || line.startsWith("#")
             ? adapted

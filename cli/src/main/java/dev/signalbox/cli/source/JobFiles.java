@@ -184,7 +184,8 @@ public final class JobFiles {
       if (JobFile.parse(file.bytes(), defaults) instanceof Good good) {
         upload.warn(good.spec(), assets, file.shownName());
       } else if (AssetFiles.mayBeNamedIn(file.exactText())) {
-        // Fail here: parsing may have collected only some assets, which the server would accept.
+        // Report the parse errors locally. The failed parse may have collected only some of the
+        // assets, and the server could accept the job with files missing.
         List<String> problems = problems(context, files);
         if (!problems.isEmpty()) {
           throw CliException.usage(formatProblems(problems));

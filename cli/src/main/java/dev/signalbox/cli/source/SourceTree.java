@@ -43,7 +43,8 @@ final class SourceTree {
     if (commit != null) {
       commit.check(path);
     }
-    // One message for all cases, so that it does not reveal which files exist outside.
+    // Missing and forbidden paths get the same error, so that a job file cannot probe which files
+    // exist outside the checkout.
     Path top = checkout.toRealPath();
     if (!Files.exists(path) || !path.toRealPath().startsWith(top) || isInGit(top, path)) {
       throw new IOException(

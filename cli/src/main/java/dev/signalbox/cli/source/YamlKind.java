@@ -56,7 +56,10 @@ enum YamlKind {
           "site_name",
           "openapi");
 
-  /** The kernel's job file keys, and common wrong names for them. */
+  /**
+   * The built-in job file keys, without those of extensions, plus names that users often write by
+   * mistake.
+   */
   private static final List<String> SETTINGS =
       Stream.of(
               JobKeys.TABLE.names(),
@@ -164,7 +167,10 @@ enum YamlKind {
                     JOB_KEYS.contains(entry.key().text()) || hasTask(entry.value(), depth - 1));
   }
 
-  /** A type's name alone does not indicate a job, because many tools have a key such as "http". */
+  /**
+   * Whether the YAML has a key named after the task type, with one of that type's settings under
+   * it. The key alone does not indicate a job, because many tools use keys such as "http".
+   */
   private static boolean hasSettingOf(YamlNode node, TaskType.Declaration type) {
     List<String> settings = type.settings().stream().map(Setting::name).toList();
     return child(node, type.name())
@@ -182,7 +188,10 @@ enum YamlKind {
             item -> item instanceof YamlNode.Mapping map ? map.entries().stream() : Stream.empty());
   }
 
-  /** Allows one typo. In short keys only swapped letters count, since "db" and "ssl" are words. */
+  /**
+   * Whether the key is at most one typo away from a known key. For a short known key, all its
+   * letters must be present, so that "db" and "ssl" do not match "dbt" and "sql".
+   */
   private static boolean resembles(String key, List<String> known) {
     String lower = key.toLowerCase(Locale.ROOT);
     return known.stream()

@@ -19,8 +19,9 @@ class GraphCommandTest extends ServerFixture {
     var ended = sessions.run("graph", "wide.yaml");
     assertThat(ended.code()).as(ended.err()).isZero();
     assertThat(ended.out().lines().mapToInt(String::length).max().orElseThrow()).isLessThan(200);
-    // Each part appears twice: on its own line, and as a dependency of "end". The parent of "end"
-    // in the tree appears only once.
+    // Each of the 1,000 "part" tasks is named on its own line, and again in the dependency list of
+    // "end". That list omits the one task under which "end" is drawn, so 1,999 matches give 2,000
+    // pieces.
     assertThat(ended.out().split("part", -1)).hasSize(2 * 1000);
   }
 }

@@ -25,7 +25,10 @@ class TestStubsTest {
 
   @TempDir Path directory;
 
-  /** Runs one job test per line, and returns the output. A line has YAML keys, except "run". */
+  /**
+   * Runs {@code signalbox test} on the job, and returns its output. Each line of {@code lines} is
+   * one test's YAML keys, to which "run: j" is added.
+   */
   private String test(String job, String lines) throws IOException {
     StringBuilder file = new StringBuilder("tests:\n");
     List<String> tests = lines.lines().toList();

@@ -27,7 +27,7 @@ class LinkTest {
   private static final RetryPeriod MINUTE =
       new RetryPeriod(Duration.ofMinutes(1), Duration.ofMinutes(1));
 
-  /** For calls that never connect. */
+  /** A dummy endpoint for tests whose calls never open a connection. */
   private static final Endpoint NOWHERE = new Loopback(1, false);
 
   private final AtomicLong nanos = new AtomicLong();

@@ -130,7 +130,8 @@ class ProjectFilesTest {
     write("jobs/other.yaml", "script: x\n" + assets);
     assertThat(sent(assets)).isEmpty();
     assertThat(load()).allMatch(JobDocument::hasAssetArchive);
-    // The two jobs share one archive, stored once by sent() and once by load().
+    // sent() and load() each read both jobs and store their shared archive once, so the file is
+    // archived twice instead of four times.
     assertThat(archived).containsExactly("etl/a.sql", "etl/a.sql");
   }
 

@@ -298,7 +298,8 @@ public final class Catalog {
     String standard = "comment on table " + session.quote(name) + " is '" + text + "'";
     String statement =
         switch (session.product()) {
-          // A non-DuckDB database attached to DuckDB may not support comments.
+          // The query returns the COMMENT statement only for a native DuckDB database, because
+          // other attached databases may not support comments.
           case DUCKDB ->
               session.string(
                   "select ? from duckdb_databases() where lower(database_name) = lower(?) and type = 'duckdb'",

@@ -62,7 +62,10 @@ public final class Session {
     return rules;
   }
 
-  /** Warns of a difference from release 0.4, if the job's intended release is unknown. */
+  /**
+   * Logs that a behaviour differs from Signalbox 0.4, but only if it is unknown which release the
+   * job was written for.
+   */
   public void warnOfRules(String difference) {
     if (rules == JobRules.UNKNOWN) {
       log("Warning: " + JobRules.warning(difference) + ".");
@@ -150,7 +153,8 @@ public final class Session {
   }
 
   public String quote(String identifier) {
-    // SQLite would read an unknown name in double quotes as a string.
+    // SQLite is among the databases that get backticks, because it would silently read an unknown
+    // name in double quotes as a string literal.
     String mark = BACKTICKS.contains(engine().name()) ? "`" : "\"";
     String name =
         (engine() == Dialect.CLICKHOUSE || engine() == Dialect.BIGQUERY)

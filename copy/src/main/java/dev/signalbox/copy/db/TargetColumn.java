@@ -104,7 +104,8 @@ public record TargetColumn(
     } else if (session.product() == Product.MYSQL
         && (type.id() == TypeId.DOUBLE || type.id() == TypeId.FLOAT)
         && limit <= 30) {
-      // DOUBLE(10,2) rounds as a decimal does.
+      // A floating-point column with a scale, such as DOUBLE(10,2), rounds its values, so treat it
+      // as a decimal.
       type = ColumnType.decimal(meta.getPrecision(i), limit);
     }
     return new TargetColumn(
@@ -118,7 +119,10 @@ public record TargetColumn(
         meta.isNullable(i) == ResultSetMetaData.columnNoNulls);
   }
 
-  /** For drivers that report a column's limits only in the name of its type. */
+  /**
+   * Describes a column by parsing its type name, such as varchar(10), for drivers that report the
+   * limits nowhere else.
+   */
   private static TargetColumn named(Column column, Dialect engine) {
     ColumnType type =
         (column.type().matches("real|float|.*\\bFloat32\\)*")

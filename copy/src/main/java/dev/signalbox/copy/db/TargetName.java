@@ -14,7 +14,10 @@ import java.util.stream.Stream;
 
 /** Resolves the table name in a task's {@code into}. */
 public final class TargetName {
-  /** PostgreSQL cuts longer names, so two of them could mean one table. */
+  /**
+   * The longest identifier in PostgreSQL. It truncates longer names, so two of them could refer to
+   * the same table.
+   */
   private static final int POSTGRES_NAME_BYTES = 63;
 
   private TargetName() {}
@@ -52,7 +55,8 @@ public final class TargetName {
   private static List<List<String>> searchPath(Session session) throws SQLException, IOException {
     List<List<String>> schemas = new ArrayList<>();
     switch (session.product()) {
-      // Use session.query, so that the user's SET statements apply behind a connection pooler too.
+      // Read the search path with session.query instead of session.strings. Behind a connection
+      // pooler, only the former sees the user's SET statements.
       case POSTGRES ->
           session.query(
               "select s::text from unnest(current_schemas(false)) s where s not like 'pg!_temp%' escape '!'",
@@ -101,7 +105,8 @@ public final class TargetName {
                 + target.quote(old));
       }
     } catch (ExtendedException e) {
-      // No warning is needed: without a default schema, release 0.4 failed.
+      // Release 0.4 could not resolve the name without a default schema, so it wrote no other table
+      // to warn about.
     }
   }
 }

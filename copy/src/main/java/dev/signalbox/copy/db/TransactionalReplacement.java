@@ -35,9 +35,11 @@ public final class TransactionalReplacement implements Replacement {
     if (!nested) {
       session.control(
           switch (session.product()) {
-            // A deferred transaction that has read would fail instead of waiting for a writer.
+            // Take the write lock at once. A default SQLite transaction that reads first would fail
+            // instead of waiting for another writer.
             case SQLITE -> "begin immediate";
-            // After waiting for the lock, the catalog must show what the previous writer did.
+            // Use READ COMMITTED, so that after waiting for the table's lock, catalog queries see
+            // the previous writer's changes.
             case POSTGRES -> "begin isolation level read committed";
             case DUCKDB, MYSQL, OTHER -> "begin";
           });
@@ -72,7 +74,8 @@ public final class TransactionalReplacement implements Replacement {
     } else if (session.product() == Product.SQLITE) {
       swapInSqlite();
     } else {
-      // Not cancellable: DuckDB has no savepoint that could bring the table back.
+      // Use control(), which ignores cancellation. DuckDB has no savepoints, so stopping between
+      // DROP and RENAME could lose the table.
       session.control(drop());
       session.control(rename());
     }
@@ -121,7 +124,10 @@ public final class TransactionalReplacement implements Replacement {
     session.log("The columns of " + name + " changed, so its grants and indexes were dropped.");
   }
 
-  /** Without the legacy setting, RENAME fails on the views of the table that was just dropped. */
+  /**
+   * Drops the target and renames the staging table, with legacy_alter_table on. Without that
+   * pragma, RENAME fails if a view refers to the dropped table.
+   */
   private void swapInSqlite() throws SQLException {
     boolean legacy = session.string("pragma legacy_alter_table").equals("1");
     session.control("pragma legacy_alter_table = 1");

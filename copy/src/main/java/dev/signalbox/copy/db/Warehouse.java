@@ -73,7 +73,10 @@ final class Warehouse {
         : rows("show create table " + session.quote(name)).getFirst().getFirst();
   }
 
-  /** Not cancellable. Spark takes the new name without its catalog. */
+  /**
+   * Renames a table, even if the task is cancelled. The new name omits the catalog on Spark, whose
+   * syntax requires that.
+   */
   void rename(TableName from, TableName to) throws SQLException {
     session.control(
         "alter table "

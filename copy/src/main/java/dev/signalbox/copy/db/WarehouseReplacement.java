@@ -28,7 +28,8 @@ final class WarehouseReplacement implements Replacement {
     this.session = session;
     this.warehouse = new Warehouse(session);
     this.target = target;
-    // Hadoop hides directories whose names start with an underscore.
+    // Strip the leading underscore from the table names. A table may be stored as a directory, and
+    // Hadoop hides directories with such names.
     String shared = Replacement.staging(target).table().substring(1);
     this.staging = target.sibling(STAGING_PREFIX.substring(1) + id);
     this.previous = target.sibling(shared + "_old");
@@ -64,7 +65,8 @@ final class WarehouseReplacement implements Replacement {
     }
     acquire();
     if (warehouse.exists(previous)) {
-      // A writer was killed between its renames, or after them.
+      // A leftover backup table means that an earlier writer was killed. Drop the backup if that
+      // writer's new table is in place, and otherwise restore it.
       if (warehouse.exists(target)) {
         session.execute(drop(previous));
       } else {

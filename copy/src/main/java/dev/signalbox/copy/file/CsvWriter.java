@@ -27,8 +27,8 @@ public final class CsvWriter implements Closeable {
   /** Writes the header. With {@code asRelease04}, any name that is not one ASCII word is quoted. */
   public CsvWriter(Path file, List<String> names, boolean asRelease04) throws IOException {
     out = Files.newBufferedWriter(file);
-    // Quote header names only where needed: if every field were quoted, quotes would no longer
-    // identify text.
+    // Quote header names only where needed. Our CSV reader treats quoted fields as text, but not in
+    // a file in which every field is quoted.
     line(
         names.stream()
             .map(

@@ -99,7 +99,10 @@ public final class ParquetFile {
     return parts;
   }
 
-  /** Whether any INT96 timestamp needs nanoseconds, whose type covers fewer years. */
+  /**
+   * Whether any of Parquet's INT96 timestamps has digits below a microsecond. Only then is the
+   * nanosecond type worth its smaller range of years.
+   */
   private boolean hasNanoseconds(List<Part> parts) throws SQLException {
     String anywhere =
         parts.stream()

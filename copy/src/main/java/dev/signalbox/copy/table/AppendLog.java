@@ -62,7 +62,8 @@ final class AppendLog {
     }
     String where = " from " + session.quote(table) + " where id = ?";
     for (String outputs : session.strings("select outputs" + where, List.of(id))) {
-      // Trust the record only if the table has rows: the retry may have dropped or emptied it.
+      // An earlier attempt has appended its rows. Skip this append only if the target still has
+      // rows, because the retry may have dropped or emptied it.
       if (targetExists
           && !session.string("select 1 from " + session.quote(target) + " limit 1").isEmpty()) {
         earlier = new ByteReader(Base64.getDecoder().decode(outputs)).map();
@@ -90,8 +91,9 @@ final class AppendLog {
   }
 
   /**
-   * The task outputs of an earlier attempt that has committed. They are reused, because a newer
-   * watermark would skip rows.
+   * The task outputs of an earlier attempt that committed this append, if any. They replace this
+   * attempt's outputs, whose watermark (such as the highest id) could cover rows that were never
+   * copied.
    */
   Optional<Map<String, String>> earlier() {
     return Optional.ofNullable(earlier);

@@ -26,7 +26,10 @@ import org.jspecify.annotations.Nullable;
  * transaction.
  */
 public final class DriverLoad implements BulkInsert {
-  /** Below SQL Server's limits of 2,100 parameters and 1,000 rows. */
+  /**
+   * The most values per INSERT, chosen to stay within SQL Server's limits of 2,100 parameters and
+   * 1,000 rows.
+   */
   private static final int BATCH_VALUES = 1_000;
 
   /** ClickHouse limits statements to 256 KiB. */

@@ -107,7 +107,8 @@ final class Merge {
     String clauses =
         " left join %s t on %s where t.%s is null"
             .formatted(table, matches, session.quote(keys.getFirst()));
-    // MySQL rejects an INSERT without a required column, even one of no rows.
+    // On MySQL, skip the INSERT if there are no new rows. It would fail if it omits a required
+    // column, even with nothing to insert.
     boolean needless =
         session.product() == Product.MYSQL
             && session

@@ -48,8 +48,8 @@ final class Planner {
   private final boolean swappable;
 
   /**
-   * Whether the job may be from release 0.4, which dropped this table for a result with other
-   * columns.
+   * Whether release 0.4's rule may apply to the existing table: a table without keys, indexes,
+   * triggers or partitions was dropped if the new rows had different columns.
    */
   private final boolean disposable;
 
@@ -200,7 +200,8 @@ final class Planner {
     List<TargetColumn> missing = new ArrayList<>(table.columns());
     result.forEach(each -> column(table, each).ifPresent(missing::remove));
     boolean recreatable = table.plain() && (missing.isEmpty() || !table.dependents());
-    // A table that a copy created takes on the result's columns, as long as nothing else uses it.
+    // If an earlier copy created the table, make its columns match the new rows, provided that
+    // recreating it loses no constraint and breaks no dependent object.
     boolean follows = table.marked() && recreatable;
     boolean recreated = recreatable && (!added.isEmpty() || (follows && !missing.isEmpty()));
     List<SourceColumn> changed = new ArrayList<>();
@@ -266,7 +267,8 @@ final class Planner {
   }
 
   private boolean canAlter(ExistingTable table, SourceColumn source) {
-    // MySQL's MODIFY drops a column's other attributes.
+    // SQLite cannot change a column's type. Except on PostgreSQL, also leave columns with a default
+    // or another attribute alone, because MySQL's MODIFY would drop it.
     return product != Product.SQLITE
         && (product == Product.POSTGRES
             || !table.defaulted().contains(column(table, source).orElseThrow().name()));

@@ -41,7 +41,10 @@ public final class PostgresPipe {
   private final TableLoad load;
   private long rows;
 
-  /** The pipe needs no rollback: closing the target's connection discards uncommitted rows. */
+  /**
+   * Prepares a copy into {@code table}. Callers need not roll back after a failure, because closing
+   * the target's connection discards uncommitted rows.
+   */
   public PostgresPipe(Session source, Session target, CopyOrder order, TableName table)
       throws SQLException {
     this.source = source;
@@ -65,7 +68,8 @@ public final class PostgresPipe {
    */
   public boolean transfer(String query) throws SQLException, IOException {
     List<Column> result = describe(query);
-    // Columns that set task outputs must be decoded, so they rule out the binary path.
+    // Columns named "values.*" set task outputs, so they must be decoded and cannot pass through as
+    // raw binary data.
     if (result.isEmpty()
         || result.stream().anyMatch(column -> column.name().startsWith("values."))) {
       return false;
@@ -95,7 +99,8 @@ public final class PostgresPipe {
       load.close();
       return false;
     }
-    // Behind a connection pooler, beginning a transaction also sets the run's parameters.
+    // Run COPY in an explicit transaction. Behind a connection pooler, the run's parameters are set
+    // on the connection only when a transaction begins.
     source.control("begin");
     pump(
         "copy (select %s from (\n%s\n) q) to stdout (format binary)"

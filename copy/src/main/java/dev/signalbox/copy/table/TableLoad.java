@@ -282,8 +282,8 @@ public final class TableLoad implements AutoCloseable {
 
   private void insert(RowSource rows, boolean again, Conversion conversion)
       throws SQLException, IOException {
-    // The table's defaults and triggers must see the session's own zone, so only the temporary
-    // table is filled in UTC.
+    // On MySQL, switch to UTC only while filling the temporary table, where local times could be
+    // ambiguous. The target table's defaults and triggers must later see the original time zone.
     if (inUtc) {
       session.control("set @signalbox_zone = @@time_zone, time_zone = '+00:00'");
     }
@@ -401,7 +401,8 @@ public final class TableLoad implements AutoCloseable {
       if (session.product() == Product.MYSQL) {
         session.undo("rollback", ignored);
       }
-      // On MySQL, dropping the staging table would commit a transaction that is still open.
+      // Drop the staging table only if the rollback has not failed. On MySQL, DROP TABLE would
+      // commit the open transaction.
       if (ignored.getSuppressed().length == 0) {
         replacement.abort(ignored);
       }

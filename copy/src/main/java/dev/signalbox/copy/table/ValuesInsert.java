@@ -19,10 +19,13 @@ import org.jspecify.annotations.Nullable;
  * warnings, and is often disabled.
  */
 final class ValuesInsert implements BulkInsert {
-  /** Below SQLite's limit of bound values. */
+  /** The most values per INSERT, chosen to stay below SQLite's limit on bound parameters. */
   private static final int BATCH_VALUES = 16_000;
 
-  /** With one more row, a batch fits in a {@code max_allowed_packet} of 1 MiB. */
+  /**
+   * The size at which a batch is sent. It leaves room for one more row within a MySQL {@code
+   * max_allowed_packet} of 1 MiB.
+   */
   private static final int BATCH_BYTES = 400_000;
 
   private static final int NUMBER_BYTES = 40;

@@ -95,7 +95,8 @@ public final class CopyTask implements Copy {
   public void check(Database database) throws RejectedException, InterruptedException {
     try {
       checkArtifact();
-      // Skip an embedded target: it always has transactions, and opening it may lock the source.
+      // Skip the early check for a DuckDB or SQLite target. Those always support transactions, and
+      // opening the file now could lock out the source.
       if (embedded) {
         return;
       }

@@ -96,7 +96,7 @@ final class ExactQuery {
         }
       }
     } catch (SQLException e) {
-      return own; // Running the query reports the error with its position.
+      return own; // Ignored: running the unchanged query reports this error with its position.
     }
     if (timestamps.isEmpty()) {
       return own;
@@ -108,7 +108,7 @@ final class ExactQuery {
                     ", unix_timestamp(q.%s) as %s%d"
                         .formatted(source.quote(timestamps.get(i)), EPOCH, i))
             .collect(Collectors.joining());
-    // A subquery without a limit loses its order.
+    // MySQL may ignore ORDER BY in a subquery without LIMIT, so add the largest possible limit.
     String limit = endsWithOrder(own) ? "limit 18446744073709551615" : "";
     return "select q.*" + epochs + " from (" + own + "\n" + limit + ") q";
   }
@@ -209,7 +209,7 @@ final class ExactQuery {
 
     private Value withOffset(Value.Text local, int at, List<Value> all) throws SQLException {
       if (local.kind() != Kind.TIMESTAMP) {
-        return local; // MySQL's zero date has no instant.
+        return local; // MySQL's zero date (0000-00-00) is no real time, so it gets no offset.
       }
       if (source.timeZone().isEmpty()) {
         return new Value.Text(Kind.TIMESTAMP_TZ, local.value() + "Z");

@@ -50,8 +50,9 @@ final class KeySpellings {
   }
 
   /**
-   * Whether releases 0.4 and 0.5 may format keys of this type differently. Binary keys count only
-   * in a cluster with old jobs, because one value's text can be another's Base64.
+   * Whether releases 0.4 and 0.5 may write keys of this type as different text. Binary keys are
+   * considered only in a cluster with old jobs, because matching both forms is risky: one key's
+   * UTF-8 text can equal another's Base64.
    */
   static boolean differFor(TypeId source, JobRules rules) {
     return source == TypeId.DOUBLE || (source == TypeId.BLOB && rules != JobRules.UNSET);

@@ -133,7 +133,8 @@ final class Numbers {
     BigDecimal number = number(value);
     Unfit.unless(to.kind != TargetKind.DECIMAL || hasScale(number, to.scale), Unfit.ROUNDED);
     if (to.product == Product.SQLITE) {
-      // SQLite has only 64-bit integers and doubles.
+      // SQLite has no decimal type, so store a 64-bit integer if the value fits, or else a double
+      // if that keeps all digits.
       if (hasScale(number, 0) && number.toBigInteger().bitLength() < Long.SIZE) {
         return number.longValue();
       }

@@ -62,11 +62,11 @@ public final class Release04Types {
     return switch (to.kind) {
       case TEXT -> Texts.limited(Value.Text.of(text(value, from)), to);
       case OTHER -> from == SourceKind.BINARY ? null : text(value, from);
-      // MySQL matches ENUM labels case-insensitively.
+      // Release 0.4 did not check ENUM labels, but let MySQL match them case-insensitively.
       case ENUM -> text(value, from);
       case BINARY ->
           (value instanceof Value.Bytes(byte[] bytes) && bytes.length <= to.length) ? bytes : null;
-      // PostgreSQL takes a number as seconds.
+      // Release 0.4 allowed a bare number as an interval, which PostgreSQL reads as seconds.
       case INTERVAL ->
           (to.product == Product.POSTGRES && Texts.of(value).matches("-?\\d+(\\.\\d{1,6})?"))
               ? Texts.of(value)

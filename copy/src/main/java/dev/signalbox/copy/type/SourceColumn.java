@@ -25,7 +25,10 @@ public record SourceColumn(
   /** Source-specific meaning of the values that their type does not capture. */
   public enum Origin {
     ORDINARY,
-    /** SQLite compares dates as text, so a copy into SQLite must preserve their spelling. */
+    /**
+     * The values come from SQLite. It compares dates as text, so a copy into SQLite must preserve
+     * their exact text.
+     */
     SQLITE,
     /** MySQL's TIMESTAMP: an instant, with the offset of the session that has read it. */
     SESSION_TIME,
@@ -50,7 +53,8 @@ public record SourceColumn(
     if (origin == Origin.SESSION_TIME
         && type.id() == TypeId.TIMESTAMPTZ
         && session.product() == Product.MYSQL) {
-      // Without NULL or a default, some servers add ON UPDATE CURRENT_TIMESTAMP.
+      // State NULL or a default explicitly. Otherwise some MySQL servers add ON UPDATE
+      // CURRENT_TIMESTAMP, which would overwrite copied values.
       return key ? "TIMESTAMP(6) NOT NULL DEFAULT CURRENT_TIMESTAMP(6)" : "TIMESTAMP(6) NULL";
     }
     return declaration.isEmpty() ? SqlTypes.of(type, session, key) : declaration;

@@ -123,7 +123,8 @@ public final class SqlTypes {
   }
 
   private static String mysql(ColumnType type, Dialect dialect, boolean key) {
-    // The default collations would merge keys that differ in case, accents or trailing spaces.
+    // Give key columns a binary collation. The default ones treat keys as equal if they differ only
+    // in case, accents or trailing spaces.
     String text =
         key
             ? "VARCHAR(255) COLLATE "

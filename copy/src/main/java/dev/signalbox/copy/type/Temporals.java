@@ -145,7 +145,7 @@ final class Temporals {
 
   private static Object inZone(LocalDateTime time, TargetType to) {
     if (!to.zone.contains("/") && to.product == Product.POSTGRES) {
-      return time; // Leave POSIX-style zones to PostgreSQL: they invert the offset's sign.
+      return time; // Let PostgreSQL apply POSIX zones like UTC+3. Java would invert the sign.
     }
     ZoneId zone = ZoneId.of(to.zone, ZoneId.SHORT_IDS);
     int readings = zone.getRules().getValidOffsets(time).size();
@@ -207,7 +207,8 @@ final class Temporals {
     int last = lastField(to);
     if (!parts.matches() || iso.length() < 3) {
       Unfit.unless(last == UNITS.size() - 1, "is not in ISO 8601, such as P1DT2H30M");
-      // PostgreSQL would read a bare number as seconds, and drop an offset.
+      // Pass other text to the database only if it has a word such as "days", or starts with P.
+      // PostgreSQL would silently read a bare number as seconds, and drop a time's zone offset.
       Unfit.unless(text.matches("(?s).*[a-zA-Z]{3}.*|P.+"), "is not an interval such as P1DT2H30M");
       return text;
     }
@@ -220,7 +221,7 @@ final class Temporals {
               ? count + " " + UNITS.get(unit) + "s"
               : count.movePointRight(6).toBigInteger() + " microseconds");
     }
-    // DuckDB cannot parse ISO 8601 intervals.
+    // DuckDB cannot parse ISO 8601 intervals, so it gets words such as "1 days 2 hours".
     return to.product == Product.DUCKDB ? words.toString() : iso;
   }
 

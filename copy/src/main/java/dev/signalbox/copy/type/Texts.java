@@ -93,7 +93,8 @@ final class Texts {
           "is not a bit string of the column's length");
       return text;
     }
-    // Text with one digit per bit is a bit string: a decimal number of that length would not fit.
+    // Read text of 0s and 1s as binary if it has exactly one digit for each bit of the column. As a
+    // decimal number, it would be too large for the column.
     BigInteger number;
     if (digits && text.length() == to.length) {
       number = new BigInteger(text, 2);
@@ -109,7 +110,10 @@ final class Texts {
     return new BigDecimal(number);
   }
 
-  /** MySQL would read the digits of a shorter bit string as a decimal number. */
+  /**
+   * Converts a bit string. For MySQL it must have the column's exact length, because {@link #bits}
+   * would read a shorter one as a decimal number.
+   */
   static Object bitString(Value value, TargetType to) {
     Unfit.unless(
         to.product != Product.MYSQL || of(value).length() == to.length,

@@ -128,7 +128,8 @@ public final class TypeProfile {
     if (name.startsWith("DECIMAL") && fitsDouble && Set.of(TypeId.BIGINT).containsAll(seen)) {
       return ColumnType.of(TypeId.DOUBLE);
     }
-    // Do not trust NUMERIC, which the driver reports for computed columns.
+    // If there are no values, fall back to the type name, unless it is a decimal type: SQLite's
+    // driver reports NUMERIC for computed columns of any type.
     ColumnType named = ColumnType.parse(name);
     return (seen.isEmpty() && named.id() != TypeId.DECIMAL && named.id() != TypeId.OTHER)
         ? named
@@ -145,7 +146,8 @@ public final class TypeProfile {
       return Optional.empty();
     }
     if (product == Product.SQLITE) {
-      // SQLite has only 64-bit integers and doubles.
+      // SQLite stores NUMERIC as a 64-bit integer (18 digits) or a double (15), so use it only if
+      // all values fit exactly.
       return Optional.of("NUMERIC").filter(_ -> wholeDigits + scale <= (scale == 0 ? 18 : 15));
     }
     boolean hasRoom = scale <= QUOTIENT_SCALE && wholeDigits <= DECIMAL_DIGITS - QUOTIENT_SCALE;

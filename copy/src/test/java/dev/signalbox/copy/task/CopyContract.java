@@ -162,7 +162,10 @@ abstract class CopyContract {
     assertThat(sql("select i, d from t")).containsExactly("[2,1.23]");
   }
 
-  /** Timing only varies when the copy is killed. The assertions hold at any point. */
+  /**
+   * Kills the copy after a random delay. The assertions hold for any moment of the kill, so the
+   * result does not depend on timing.
+   */
   @ParameterizedTest
   @EnumSource(Mode.class)
   void killedCopyLeavesTheOldTableOrTheNewOne(Mode mode) throws Exception {
@@ -286,7 +289,10 @@ abstract class CopyContract {
     assertThat(sql("select * from v")).containsExactly("[1]");
   }
 
-  /** The table's types are first inferred from the initial rows, before the rest have been read. */
+  /**
+   * A copy infers column types from its first 10,000 rows. Here the only fraction is in row 11,999,
+   * so the inferred integer type must be revised.
+   */
   @ParameterizedTest
   @EnumSource(Mode.class)
   void lateValuesStillDecideTheTypesOfANewTable(Mode mode) throws Exception {

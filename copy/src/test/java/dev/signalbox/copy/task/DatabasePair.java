@@ -164,8 +164,8 @@ final class DatabasePair {
         int[] cell = {Integer.parseInt(place.group(1)), Integer.parseInt(place.group(2))};
         assertThat(rejected).as(message).doesNotContain(cell);
         rejected.add(cell);
-        // If the database itself rejected the value, it would reject most of the column, so clear
-        // the remaining rows too.
+        // A value that the database itself rejects suggests that most of the column will fail. Null
+        // the column's later rows too, to avoid repeating the copy for each.
         boolean column = !create && message.matches("(?s).*(is rejected|not a value of).*");
         source.execute(
             "update work set c%d = null where id %s %d"

@@ -66,7 +66,8 @@ record Datum(Meaning meaning, String text) {
     try {
       boolean takesStored = stored.meaning == Meaning.JSON || stored.meaning == Meaning.BITS;
       Meaning common = (isText() || (isNumber() && takesStored)) ? stored.meaning : meaning;
-      // SQLite keeps any text in a column of dates or JSON.
+      // Accept identical non-numeric text without parsing it, because SQLite stores even invalid
+      // text in a date or JSON column.
       if (!isNumber()
           && meaning != Meaning.BYTES
           && meaning != Meaning.BITS
@@ -252,7 +253,10 @@ record Datum(Meaning meaning, String text) {
             .replaceFirst("(?i)^nan$", "\"NaN\""));
   }
 
-  /** An element of a list can change between a number and its text, as a column can. */
+  /**
+   * Compares two JSON scalars. A number equals its text, because a copy may convert list elements
+   * between the two.
+   */
   private static boolean sameLeaf(JsonNode a, JsonNode b) {
     if (a.isNumber() && b.isNumber()) {
       return a.decimalValue().compareTo(b.decimalValue()) == 0;

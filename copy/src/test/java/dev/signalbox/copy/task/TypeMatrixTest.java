@@ -40,7 +40,10 @@ class TypeMatrixTest {
                 Arrays.toString(pair.get()).matches(System.getProperty("signalbox.pair", ".*")));
   }
 
-  /** Each source database tests a different subset of the target's column types. */
+  /**
+   * Checks only some of the target's column types, to save time. The subset differs for each source
+   * database.
+   */
   @ParameterizedTest
   @MethodSource("pairs")
   void eachCellIsEqualOrRejected(TestDatabase from, TestDatabase to) throws Exception {

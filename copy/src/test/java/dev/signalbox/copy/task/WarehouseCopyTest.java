@@ -64,7 +64,8 @@ class WarehouseCopyTest {
     ok(copy(duck, "from t where id >= 0", remote, "t", Mode.APPEND));
     String list = warehouse == Warehouse.TRINO ? "array[id, null]" : "array(id, null)";
     ok(copy(remote, "select *, " + list + " as l from t", duck, "back", Mode.REPLACE));
-    // ClickHouse has no timestamp without a zone.
+    // Cast ts back to a plain timestamp before comparing, because ClickHouse returns every
+    // timestamp with a time zone.
     assertThat(
             ok(
                 duck.run(

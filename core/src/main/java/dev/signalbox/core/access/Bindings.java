@@ -57,8 +57,9 @@ public final class Bindings {
   }
 
   /**
-   * Substitutes variables, and pins a task to the default database's server if its data source
-   * resolves to a file. Tasks with a literal file URL were pinned at submission.
+   * Substitutes variables. If the data source then resolves to a database file, pins the task to
+   * the server with the default database, so that it always opens the same file. Tasks with a
+   * literal file URL were already pinned at submission.
    */
   private static TaskSpec bind(
       TaskSpec written, String job, Map<String, String> params, SharedValues values) {

@@ -25,8 +25,9 @@ import java.util.stream.Collectors;
  */
 public final class RetiredSecrets {
   /**
-   * How many former values of a secret to keep per task. A task normally has the value that was
-   * current at its assignment. The others cover a start delayed past further changes.
+   * How many former values of a secret to keep for masking one task's output. The task normally
+   * uses the value from its assignment, but may get a later one if the secret changes before it
+   * starts.
    */
   private static final int PER_TASK_MAX = 3;
 

@@ -84,8 +84,9 @@ public record TaskSecrets(
   }
 
   /**
-   * Finds the SQL task whose TO RUN statement this container task executes. Any task can set the
-   * variable that names that SQL task, so both must be in the same job.
+   * Finds the SQL task whose TO RUN statement this container task executes, and whose data source
+   * it therefore gets. Any task can forge the environment variable that names the SQL task, so only
+   * a task of the same job is accepted.
    */
   public static Optional<TaskSpec> programOf(Run run, int index) {
     TaskSpec task = run.taskSpec(index);

@@ -141,7 +141,8 @@ public final class Alerts {
     }
     Optional<RegisteredJob> job = jobs.get(run.spec().name());
     if (job.isEmpty()) {
-      // The job was deleted or renamed meanwhile, so its own alert channels are unknown.
+      // The job was deleted or renamed during the run, so its alert settings are gone. Report only
+      // a failure, to the channels that subscribe to its namespace.
       return failed
           ? told(List.of(incident(AlertEvent.FAILURE, run, run.message())), null, nowMs)
           : this;
@@ -268,9 +269,10 @@ public final class Alerts {
   }
 
   /**
-   * Whether a successful run ends the failure streak {@code before}. Ordinary runs must have the
-   * same concurrency key. If either side is a backfill, the run must be for the scheduled time that
-   * failed last. A backfill with several failures never recovers.
+   * Whether a successful run ends the failure streak {@code before}, which triggers a recovery
+   * alert. Normally both must have the same concurrency key. If the run or the streak belongs to a
+   * backfill, the run must instead be for the scheduled time that failed last. A backfill's streak
+   * of several failures never ends this way.
    */
   private static boolean recovers(Run run, Failing alone, Failing before) {
     if (!run.submission().origin().countsForJob() || run.createdMs() < before.sinceMs()) {

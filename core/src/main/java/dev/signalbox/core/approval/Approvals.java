@@ -57,7 +57,10 @@ public final class Approvals {
         .findFirst();
   }
 
-  /** Whether an approval ended without success, unless its own condition skipped it. */
+  /**
+   * Whether an approval task ended without being granted. One that was skipped by its own condition
+   * does not count, because no approval was required.
+   */
   private static boolean isWithheld(Run run, int task) {
     Task ended = run.task(task);
     return ended.state().failure()

@@ -63,7 +63,8 @@ final class Assignments {
       if (run.task(ref.task()).state() == TaskState.READY) {
         assign(step, run, ref.task(), next.get().worker().id());
       } else {
-        // The first task of a queued run was skipped, and its other tasks can start now.
+        // A queued run is represented in the ready queue by its first task, which has been skipped
+        // meanwhile. Start the run without assigning that task, so that its other tasks can start.
         step.emit(new RunEvent.RunStarted(run.id(), step.state().clockMs()));
       }
       next = placement.get();

@@ -42,7 +42,10 @@ final class AttemptBudget {
     return stores.or(() -> state.budget().rejection(job, RunSize.ATTEMPT_BYTES, Purpose.PROGRESS));
   }
 
-  /** The job or dataset that the task's success would add a stored entry for, if any. */
+  /**
+   * Finds what the task's success would newly store in the replicated state. Returns the job's name
+   * for its first values kept between runs, or the name of a new dataset, or else empty.
+   */
   private static Optional<String> ownerOfNewState(AttemptView state, Run run, int task) {
     if (!run.taskSpec(task).get(TaskOption.STATE).isEmpty()
         && state.taskStates().find(run, task).isEmpty()) {

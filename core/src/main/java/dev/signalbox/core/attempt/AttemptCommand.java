@@ -174,8 +174,9 @@ public sealed interface AttemptCommand extends Command {
     private static final int HANDING_OVER = 31;
 
     /**
-     * Creates the legacy form, in which attempts in pods are lost too. Older logs must replay
-     * unchanged.
+     * Creates the command as older releases wrote it: attempts in Kubernetes pods become LOST too,
+     * instead of being handed over to another worker. Old Raft logs must replay with that
+     * behaviour.
      */
     public LoseWorker(WorkerId worker, double random) {
       this(worker, random, false);

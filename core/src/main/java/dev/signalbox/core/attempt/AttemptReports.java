@@ -51,12 +51,14 @@ public final class AttemptReports {
         step.rulesOf(run.id()).handOver(ref.task());
         continue;
       }
-      // If the worker returns, it must stop the attempts that it has lost.
+      // The worker may only be disconnected, so instruct it to stop the attempt in case it
+      // reconnects.
       AttemptKey key = run.key(ref.task(), run.liveAttempt(ref.task()));
       step.tell(new Effect.StopAttempt(key, id, StopCause.CANCEL, 0));
       String why = step.state().rules().texts().lostWorker(id);
       step.rulesOf(new RunId(ref.run())).attemptEnded(ref.task(), Outcome.lost(why), jitter);
-      // The golden ratio spreads the retries of attempts that were lost together.
+      // Give each lost attempt a different retry jitter. Adding the golden ratio modulo 1 spreads
+      // the values evenly from a single random number.
       jitter = (jitter + 0.618033988749895) % 1;
     }
     step.emit(new QueueEvent.WorkerLost(id));
@@ -111,7 +113,8 @@ public final class AttemptReports {
     checked = TaskStateDecisions.checked(step.state(), run, task, checked);
     checked = TaskVariables.set(step, run, task, checked);
     checked = TaskEvents.send(step, run, task, report.events(), checked);
-    // Look the run up again: runs triggered by the task's events may have changed or replaced it.
+    // Look the run up by id, because the variable "run" may be stale: the events sent above can
+    // start other runs, which may change this run or cancel it to take its place.
     step.rulesOf(key.run())
         .attemptEnded(
             task,

@@ -51,8 +51,9 @@ public record ApiToken(
   }
 
   /**
-   * The namespace whose memory quota an API token counts against, because namespace admins can
-   * create tokens. Sessions count against the cluster, so that they are never rejected.
+   * Returns the namespace, or the cluster, whose memory quota this record counts against. An API
+   * token counts against its first namespace, because namespace admins can create tokens. SSO
+   * sessions count against the cluster, so that they are never rejected.
    */
   @Override
   public String owner() {

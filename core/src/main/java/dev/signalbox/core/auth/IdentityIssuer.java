@@ -19,7 +19,10 @@ public record IdentityIssuer(String url, long lifetimeMs, long rotateEveryMs, Ke
       new Kind<>(39, IdentityIssuer.class, IdentityIssuer::read);
   public static final long LIFETIME_MS_MAX = 12 * 3_600_000L;
 
-  /** Bounded because verifiers limit the number of keys that they read. */
+  /**
+   * The most retired signing keys to keep. They are still published, and services that verify
+   * tokens read only a limited number of keys.
+   */
   public static final int RETIRED_KEYS_MAX = 20;
 
   /**

@@ -113,7 +113,8 @@ public final class PolicyCheck {
     if (list.size() > ENTRIES_MAX) {
       return Optional.of("a list has " + list.size() + " entries, and the limit is " + ENTRIES_MAX);
     }
-    // The error omits a URL's details, because they may contain a password.
+    // Report the first invalid entry. If it looks like a URL, hide the part after the scheme, which
+    // may contain a password.
     return list.stream()
         .filter(each -> !each.equals(NamespacePolicy.ANY))
         .filter(each -> each.length() > ENTRY_CHARS_MAX || !valid.test(each))

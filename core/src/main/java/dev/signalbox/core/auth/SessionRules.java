@@ -6,7 +6,10 @@ import java.util.stream.Stream;
 
 /** Limits what the cluster stores of single sign-on sessions. */
 public final class SessionRules {
-  /** Token names have no colon, so an SSO user cannot impersonate a token or a server's owner. */
+  /**
+   * The prefix of an SSO user's caller name. Token names cannot contain a colon, so an SSO user
+   * cannot impersonate an API token or a server's owner.
+   */
   public static final String NAME_PREFIX = "sso:";
 
   /** The most active sessions per user. */

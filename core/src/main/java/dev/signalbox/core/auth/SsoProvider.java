@@ -44,7 +44,10 @@ public record SsoProvider(String id, Client client, Claims claims, String public
         : this;
   }
 
-  /** Empty without a public URL. */
+  /**
+   * The URL to which the identity provider redirects the browser after a login; empty if the
+   * cluster has no public URL.
+   */
   public String redirectUri() {
     return publicUrl.isEmpty() ? "" : publicUrl + "/auth/callback";
   }

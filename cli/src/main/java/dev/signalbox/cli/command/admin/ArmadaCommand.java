@@ -60,8 +60,8 @@ public final class ArmadaCommand extends ClientCommand {
   private static final Duration WAIT = Duration.ofSeconds(25);
 
   /**
-   * The long-poll timeout during an Armada outage. It is short because only a job change ends a
-   * poll early, not a recovery.
+   * The long-poll timeout while Armada is unreachable. A poll returns early only when a job
+   * changes, so a short timeout is needed to notice that Armada has recovered.
    */
   private static final Duration OUTAGE_WAIT = Duration.ofSeconds(1);
 

@@ -44,7 +44,8 @@ final class BackupReader {
     if (!identity.isEmpty()) {
       command.addAll(List.of("--identity", identity));
     }
-    // A shell passes <(...) as a descriptor, which a child does not inherit.
+    // A shell passes <(...) as /dev/fd/N, but the child process does not inherit that descriptor.
+    // Rewrite such paths to this process's /proc/PID/fd/N.
     command.replaceAll(
         each ->
             each.replaceFirst(

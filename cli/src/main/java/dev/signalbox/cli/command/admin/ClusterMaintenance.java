@@ -17,7 +17,8 @@ record ClusterMaintenance(Session session) {
     DrainRequest request = DrainRequest.newBuilder().setId(id).build();
     ClusterInfo info = session.of(MaintenanceGrpc::newBlockingStub, stub -> stub.drain(request));
     int shown = 0;
-    // A server without a leader may not know of all tasks.
+    // Also keep waiting while there is no leader, because the responding server's count of running
+    // tasks may then be too low.
     while (wait && (running(info, id) > 0 || !hasLeader(info))) {
       if (running(info, id) != shown) {
         shown = running(info, id);

@@ -42,7 +42,10 @@ import picocli.CommandLine.Parameters;
       "  signalbox driver add trino"
     })
 public final class DriverCommand extends CommandGroup {
-  /** A marker file that makes the SQL process load the directory's jars without any others. */
+  /**
+   * The name of a marker file in a driver's directory. It makes the process that runs SQL tasks
+   * load that driver's jars in isolation from other jars.
+   */
   private static final String ISOLATED = "isolated";
 
   public DriverCommand(ProcessContext context) {

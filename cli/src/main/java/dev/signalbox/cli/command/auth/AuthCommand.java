@@ -57,7 +57,10 @@ public final class AuthCommand extends CommandGroup {
     }
   }
 
-  /** For the help only: the launcher runs the server's program for this command. */
+  /**
+   * Provides only the help of {@code auth bootstrap}. The launcher script, bin/signalbox, runs the
+   * server program for this command instead of the CLI.
+   */
   @Command(
       name = "bootstrap",
       sortOptions = false,

@@ -127,7 +127,8 @@ final class CaCommand extends ClientCommand {
       if (status.getId().equals(before)) {
         Session.say(context, "the cluster had this key already, so the key has not changed");
       }
-      // Wait until all nodes use the new CA, because a new token can verify only those servers.
+      // Wait until all servers and workers use the new CA. A token names the CA that its client
+      // trusts, so a token created now would fail with a server that still uses the old one.
       for (int poll = 0; poll < POLLS_MAX && status.getPendingNodesCount() > 0; poll++) {
         Pause.millis(POLL_MS);
         status = fetch(session);
@@ -157,7 +158,10 @@ final class CaCommand extends ClientCommand {
     }
   }
 
-  /** Ignoring an option before the action could change the CA of another cluster. */
+  /**
+   * Opens a session, but rejects options such as --server before the subcommand. They would be
+   * ignored there, so the command could change the wrong cluster's CA.
+   */
   private Session connect(TargetOptions options) {
     if (target.server != null || target.context != null || target.dataDir != null || target.json) {
       throw CliException.usage(

@@ -180,7 +180,8 @@ public final class LoginCommand extends HelpOption implements Callable<Integer> 
               SsoGrpc.getStartDeviceLoginMethod(), StartDeviceLoginRequest.getDefaultInstance()));
     } catch (CliException e) {
       if (e.getCause() != null && ClusterTrust.rejection(e.getCause()).isPresent()) {
-        // Fall back to a token login, which may work because a token identifies its cluster's CA.
+        // The server's certificate is not trusted. Fall back to a token login, which may still work
+        // because a token identifies the CA to trust.
         Session.say(process, "cannot check for single sign-on: " + e.line());
       } else if (!e.is(ErrorCode.SSO_NOT_CONFIGURED)) {
         throw e;

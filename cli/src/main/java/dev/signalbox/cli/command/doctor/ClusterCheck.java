@@ -149,7 +149,8 @@ final class ClusterCheck {
   private static Check rejected(String address, StatusRuntimeException e) {
     String cause = ConnectionProblem.of(e).cause();
     if (cause.contains(FrozenText.NO_LEADER)) {
-      // The server has restarted without a quorum, so it could not replay its log.
+      // The server restarted without a quorum, so it has not replayed the Raft log that contains
+      // the tokens. Report a quorum problem instead of a failed login.
       return Checks.failed(
           "quorum",
           address + " has no leader, and cannot verify the token without one",

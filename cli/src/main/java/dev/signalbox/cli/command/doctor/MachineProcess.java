@@ -49,7 +49,8 @@ final class MachineProcess {
         .execute(() -> process.toHandle().destroyForcibly());
     process.getOutputStream().close();
     try (BufferedReader out = process.inputReader(StandardCharsets.UTF_8)) {
-      // JVM options may add other output.
+      // Select the result lines by their prefix, because JVM options may make the process print
+      // other lines too.
       List<String> results =
           out.lines().filter(line -> line.startsWith(Checks.RESULT_PREFIX)).toList();
       int code = process.waitFor();

@@ -32,7 +32,8 @@ final class JobExport {
     Path directory = Objects.requireNonNull(place.getParent());
     Optional<ProjectAssets> project = ProjectAssets.of(document.getText());
     if (project.isPresent()) {
-      // Nest the job file once per ".." in the project root, so the root stays in the export.
+      // The assets' root is relative to the job file, such as "../..". Put the job file one
+      // directory deeper for each "..", so that the assets stay inside the export directory.
       Path root = Path.of(project.get().root()).normalize();
       for (Path name : root) {
         directory = name.toString().equals("..") ? directory.resolve("jobs") : directory;

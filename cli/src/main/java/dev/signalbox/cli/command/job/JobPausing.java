@@ -49,7 +49,8 @@ final class JobPausing {
 
   private List<String> named(ProcessContext context, Session session) {
     List<String> jobs = names.stream().map(name -> namespace.job(context, name)).toList();
-    // A mistyped name must fail before the first job changes.
+    // Check that the later jobs exist, so that a mistyped name fails before the first job is paused
+    // or resumed.
     for (String job : jobs.subList(1, jobs.size())) {
       session.call(JobServiceGrpc.getGetMethod(), GetJobRequest.newBuilder().setJob(job).build());
     }

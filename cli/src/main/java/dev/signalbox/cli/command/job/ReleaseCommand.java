@@ -15,7 +15,9 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code signalbox job release}: starts the runs that a failed run blocks. */
+/**
+ * {@code signalbox job release}: starts a job's runs that are waiting for data from a failed run.
+ */
 @Command(
     name = "release",
     sortOptions = false,

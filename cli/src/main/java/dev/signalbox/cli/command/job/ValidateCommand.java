@@ -70,7 +70,10 @@ import picocli.CommandLine.Parameters;
       "  signalbox validate --graph report.sql"
     })
 public final class ValidateCommand implements Callable<Integer> {
-  /** Above the limit for running a program, because splitting a large file is cheap. */
+  /**
+   * The size limit for a SQL file to validate. It is higher than the limit for running a program,
+   * because splitting a file into statements is cheap.
+   */
   private static final int SQL_BYTES_MAX = 64 * 1024 * 1024;
 
   private final ProcessContext context;

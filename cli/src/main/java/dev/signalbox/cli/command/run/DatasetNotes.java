@@ -17,7 +17,10 @@ import java.util.Optional;
 
 /** Fetches dataset details for the description of a run or job. An older server returns none. */
 record DatasetNotes(Session session) {
-  /** Describes the dataset updates that started the run, and what its failure blocks, if any. */
+  /**
+   * Describes the dataset updates that started the run and, if the run failed, the downstream work
+   * that is blocked as a result.
+   */
   String ofRun(String run) {
     return ask(
             DatasetServiceGrpc.getGetRunDatasetsMethod(),
@@ -57,7 +60,9 @@ record DatasetNotes(Session session) {
     try {
       return Optional.of(session.call(method, request));
     } catch (CliException e) {
-      // The server is too old, or the job is not registered. The main call reports other rejections.
+      // Dataset details are optional, so omit them if the call is rejected, as by an old server or
+      // for an unregistered job. Other causes also fail the command's main request, which reports
+      // them.
       if (e.exitCode() == ExitCode.USAGE) {
         return Optional.empty();
       }

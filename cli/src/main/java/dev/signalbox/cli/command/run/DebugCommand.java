@@ -190,7 +190,8 @@ public final class DebugCommand extends SingleRunCommand {
               .inheritIO();
       builder.environment().putAll(PythonTool.withActiveInterpreter(context));
       builder.environment().putAll(variables(inputs));
-      // The task's cache path is on the worker, so use the local setting instead.
+      // The task's SIGNALBOX_PYTHON_CACHE is a path on the worker, so replace it with this
+      // machine's value, if any.
       builder
           .environment()
           .compute("SIGNALBOX_PYTHON_CACHE", (name, _) -> context.environment().get(name));

@@ -32,7 +32,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code signalbox fetch}: prints a run's changes and output since a token. */
+/**
+ * {@code signalbox fetch}: prints a run's state changes and output from the position that a run
+ * token encodes.
+ */
 @Command(
     name = "fetch",
     customSynopsis = "signalbox fetch [OPTIONS] TOKEN",

@@ -59,7 +59,10 @@ public final class LogsCommand extends SingleRunCommand {
 
   private static final int HEARTBEAT_SECONDS = 10;
 
-  /** The heartbeat after a lost stream, in case a proxy's short idle timeout caused the loss. */
+  /**
+   * The heartbeat interval to request after the log stream was disconnected. It is short in case a
+   * proxy's idle timeout caused the disconnect.
+   */
   private static final int SHORT_HEARTBEAT_SECONDS = 2;
 
   /** Shell completion candidates. */

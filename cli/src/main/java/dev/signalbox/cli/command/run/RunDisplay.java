@@ -101,8 +101,8 @@ final class RunDisplay {
   }
 
   /**
-   * Returns the spec without tasks that will not run, because the number of tasks decides whether
-   * log lines get a prefix.
+   * Returns the job spec without tasks that will not run. Log lines get a task name prefix only if
+   * the spec has several tasks, and those tasks should not count.
    */
   private static JobSpec withoutBypassed(Run run) {
     if (run.getTasksList().stream().noneMatch(Task::getBypassed)) {

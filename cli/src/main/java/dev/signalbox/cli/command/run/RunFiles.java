@@ -57,7 +57,7 @@ public final class RunFiles {
     Map<String, Asset> assets = assets(session, run);
     Asset asset = assets.get(name);
     if (name.isEmpty()) {
-      // Earlier releases send no size.
+      // Older servers leave the size field unset, so fall back to the content's length.
       assets.forEach(
           (file, each) ->
               terminal.printOut(

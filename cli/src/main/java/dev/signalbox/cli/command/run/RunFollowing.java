@@ -85,7 +85,8 @@ final class RunFollowing implements InterruptPolicy.Actions {
   }
 
   /**
-   * Whether the run ends with this command: it is on the local server, or reads our standard input.
+   * Whether the first Ctrl-C should cancel the run instead of detaching from it. That applies if
+   * the run is on the local server, or reads this command's standard input.
    */
   private boolean isOurs(JobSpec spec) {
     return session.isLocal() || spec.getTasksList().stream().anyMatch(TaskSpec::getInput);

@@ -51,7 +51,8 @@ public final class SubmitCommand extends ClientCommand {
       Job accepted = session.submit(request);
       target.printer(context).document(accepted, () -> accepted.getToken() + "\n");
       context.terminal().printErr(RetryText.warnings(accepted.getWarningsList()));
-      // The token is printed first, because this second call may have to wait for a failover.
+      // Showing the run's data interval needs another server call, which may wait for a failover.
+      // It therefore comes after the run's token has been printed.
       if (!request.hasSpec() && !target.json) {
         WindowNotice.show(session, request, accepted);
       }

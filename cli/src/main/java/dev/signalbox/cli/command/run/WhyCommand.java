@@ -103,7 +103,8 @@ public final class WhyCommand extends SingleRunCommand {
           .document(waiting.build(), () -> name + " has no runs\n" + lines(waits));
       return;
     }
-    // For a job, PENDING may refer to its next scheduled run, which does not exist yet.
+    // For a job name, PENDING may describe the next scheduled run. That run does not exist yet, so
+    // do not fetch its dataset details.
     boolean upcoming = isJob && why.getStatus().getCode() == JobStatus.Code.PENDING;
     target
         .printer(context)

@@ -37,7 +37,8 @@ final class WindowNotice {
     try {
       of(request, session.call(stub -> stub.get(get))).ifPresent(session.link()::notice);
     } catch (CliException e) {
-      // The submission has succeeded, so the command must too.
+      // The run is already submitted, so failing to fetch its data interval must not fail the
+      // command.
       session.link().notice("see the run's parameters with: signalbox status " + accepted.getId());
     }
   }

@@ -57,7 +57,8 @@ final class PromptSession implements SqlRunner, AutoCloseable {
           try {
             open();
           } catch (CliException e) {
-            // The first statement tries again and reports the error.
+            // Ignored: the user's first statement tries to open the session again, and reports the
+            // error if it persists.
             return;
           }
         });
@@ -140,7 +141,8 @@ final class PromptSession implements SqlRunner, AutoCloseable {
       }
       return succeeded.join() ? rows.all : List.of();
     } catch (CliException e) {
-      // The user's next statement reports the error.
+      // This internal query must print nothing. If the error persists, the user's next statement
+      // reports it.
       return List.of();
     }
   }
@@ -153,7 +155,8 @@ final class PromptSession implements SqlRunner, AutoCloseable {
     if (now == null) {
       return;
     }
-    // Keep the signal thread free for further signals.
+    // Call the server from another thread, so that the signal handler stays free for a second
+    // Ctrl-C.
     Thread.startVirtualThread(
         () -> {
           try {

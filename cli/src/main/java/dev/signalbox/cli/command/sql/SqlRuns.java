@@ -98,7 +98,8 @@ final class SqlRuns {
     }
     CancelRequest request =
         CancelRequest.newBuilder().setRun(running).setReason("interrupted by Ctrl-C").build();
-    // Keep the signal thread free for further signals.
+    // Call the server from another thread, so that the signal handler stays free for a second
+    // Ctrl-C.
     Thread.startVirtualThread(
         () -> {
           try {

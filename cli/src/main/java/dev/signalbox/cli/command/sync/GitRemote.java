@@ -84,7 +84,8 @@ final class GitRemote {
         "ssh -F /dev/null -o BatchMode=yes -o StrictHostKeyChecking=yes -o ConnectTimeout=30";
     String key = env.get(KEY_FILE);
     if (key != null) {
-      // ssh needs an owner-only key file with a final newline. The file is in memory, not on disk.
+      // ssh accepts a key file only if it is owner-only and ends with a newline, so fix both. The
+      // key does not reach a disk, because the file is memory-backed.
       Path file = Path.of(key);
       Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
       Files.writeString(file, Files.readString(file).replace("\r", "").strip() + "\n");

@@ -62,7 +62,8 @@ public record SyncTask(ProcessContext context, GitSync sync) {
           "the namespace's policy does not allow a repository on the server's disk; use an https or ssh URL");
     }
     Path scratch = context.directory();
-    // Deliberately fails in a reused directory, which could hold an older commit's jobs.
+    // createDirectory deliberately fails if the output directory exists, because it could still
+    // contain an older commit's jobs.
     Files.createDirectory(scratch.resolve(GitSync.PACK));
     GitRemote remote = new GitRemote(context, sync, scratch);
     GitRemote.Head head = remote.head();
@@ -78,7 +79,8 @@ public record SyncTask(ProcessContext context, GitSync sync) {
       log("fetched commit " + commit);
       outputs.add(GitSync.AUTHOR + "=" + remote.describe(commit, "%an"));
       outputs.add(GitSync.SUBJECT + "=" + remote.describe(commit, "%s"));
-      // Marks the top of the repository, as in a developer's checkout.
+      // Create an empty .git, so that code which searches for the repository's root finds it as in
+      // a developer's checkout.
       Files.createDirectory(checkout.resolve(".git"));
       Files.write(
           scratch.resolve(GitSync.REQUEST),
@@ -142,14 +144,18 @@ Extensions.require(ImportExtension.class).airflowCommit(inCheckout, settings, sy
           this::log);
 
     } catch (CliException e) {
-      // The last line becomes the message of the run and of its alert.
+      // A failed task's last output line becomes the message of its run and alert. Print all
+      // problems first, then fail with a one-line summary.
       List<String> problems = e.line().replace(checkout.toString(), ".").lines().toList();
       context.terminal().printErr(String.join("\n", problems) + "\n");
       throw invalid("commit %.12s was not applied: %s".formatted(commit, problems.getFirst()));
     }
   }
 
-  /** Python jobs are compiled by running them, and must not see the repository's credentials. */
+  /**
+   * Returns the environment for the repository's Python job files. Compiling them runs their code,
+   * so the git credentials are removed.
+   */
   private Map<String, String> forRepositoryCode() {
     Map<String, String> variables = new TreeMap<>(context.environment());
     variables

@@ -302,7 +302,10 @@ final class RealTestServer implements JobTestServer {
     System.exit(ExitCode.INTERRUPTED);
   }
 
-  /** Answers approvals until the run ends or the time is up. */
+  /**
+   * Polls the run until it ends or the test times out. Tasks that wait for manual approval get the
+   * answer from the test's stubs.
+   */
   private Run await(Session session, String id) {
     server.rememberProcesses();
     try {

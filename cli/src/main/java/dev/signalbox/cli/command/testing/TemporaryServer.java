@@ -96,7 +96,10 @@ final class TemporaryServer implements ServerStarter, AutoCloseable {
     return directory.resolve("server.log");
   }
 
-  /** Never restarts the server, which would really run the stubbed tasks that were interrupted. */
+  /**
+   * Returns the already launched server instead of starting one. A restart is an error, because the
+   * new server would run interrupted tasks for real instead of using their stubs.
+   */
   @Override
   public synchronized StartedServer start(Path dataDir) {
     if (shell == null || !processes.isEmpty()) {
@@ -170,7 +173,8 @@ final class TemporaryServer implements ServerStarter, AutoCloseable {
     try {
       Runtime.getRuntime().removeShutdownHook(hook);
     } catch (IllegalStateException e) {
-      // A signal is ending the JVM, so the test has no result to report.
+      // The JVM is already shutting down after a signal. Block until it exits, so that the
+      // interrupted test reports no result.
       while (true) {
         LockSupport.park();
       }
