@@ -33,9 +33,11 @@ public final class Rejections {
   }
 
   /**
-   * The ungranted approval that makes a loop or nested job end as skipped. Empty if it has failed
-   * and is not optional, which stops later tasks anyway.
-   * @param group the loop or nested job; its tasks have all ended, or one has failed
+   * Returns the approval task inside a loop or nested job that was not granted, and so makes the
+   * whole group end as skipped. Empty if the group has failed and is not optional, because that
+   * failure stops later tasks anyway.
+   * @param group the task index of the loop or nested job; its tasks have all ended, or one has
+   * failed
    */
   static Optional<String> stopping(Run run, int group) {
     TaskSpec spec = run.taskSpec(group);

@@ -113,7 +113,10 @@ public final class Reuse {
       };
     }
 
-    /** Runs store this text, so rewording it needs a feature level. */
+    /**
+     * Describes the result to users. The text becomes part of the replicated state, so a new
+     * wording must be gated by a feature level, or servers of different versions would diverge.
+     */
     public String message() {
       String what =
           switch (kind) {
@@ -169,8 +172,9 @@ public final class Reuse {
   }
 
   /**
-   * Whether the result is still valid. A task whose trigger rule starts early keeps a result that
-   * it took before its dependencies ended.
+   * Whether an earlier run's result can still be reused: the upstream tasks in {@code whileSkipped}
+   * must be skipped again, or not have ended yet. A task that has already ended with the result
+   * keeps it, because some trigger rules do not wait for all dependencies.
    */
   private static boolean holds(Result result, Run run, int task) {
     return result.whileSkipped().isEmpty()

@@ -90,7 +90,10 @@ public record Run(
     return new Inputs(this, ValueRules.CURRENT).of(task);
   }
 
-  /** A resolver with the newest rules. The state machine must use {@link RunContext#resolver}. */
+  /**
+   * Returns an evaluator of the task's {@code ${...}} references with the newest semantics. The
+   * state machine must use {@link RunContext#resolver}, which follows the cluster's feature level.
+   */
   public Resolver resolver(int task) {
     return resolver(task, ValueRules.CURRENT);
   }
@@ -141,7 +144,8 @@ public record Run(
   }
 
   /**
-   * The form for storage: a registered job's assets become ids, since the registry has the files.
+   * Returns the compact form for storage. A registered job's assets (its files) are replaced by
+   * their ids, because the job registry already stores the contents.
    */
   public Run brief() {
     return submission.origin().version() > 0 ? withAssets(Assets::reference) : this;
@@ -151,7 +155,10 @@ public record Run(
     return Assets.areIn(spec) ? withSpecs(job -> Assets.map(job, change)) : this;
   }
 
-  /** Returns a copy that defaults to the rules of release 0.4. */
+  /**
+   * Returns a copy marked as created before feature level 5, so that the run keeps the semantics of
+   * release 0.4 by default after a cluster upgrade.
+   */
   public Run predatingLevel5() {
     return withSpecs(job -> job.with(TaskOption.PREDATES_LEVEL_5, true));
   }
@@ -215,7 +222,8 @@ public record Run(
   }
 
   /**
-   * Whether the run is late. That is the only reason for a live, unstopped run to have a message.
+   * Whether the run has exceeded its expected duration or its deadline. There is no flag for this:
+   * a live run that is not being stopped has a message only if it is late.
    */
   public boolean isLate() {
     return !state.terminal() && !stop.requested() && !message.isEmpty();
@@ -266,7 +274,10 @@ public record Run(
         List.of());
   }
 
-  /** An origin with only the details that a worker cannot derive from the task alone. */
+  /**
+   * The {@link Origin} to send to the task's worker. It has only what the worker cannot derive from
+   * the task: the time zone and, for a copy task, the ids from {@link CopyIds}.
+   */
   private Origin originFor(int task) {
     RunDetails zoned = RunDetails.decode(Map.of(), submission.origin().details().zone());
     return Origin.NONE.withDetails(
@@ -337,7 +348,7 @@ public record Run(
         index,
         createdMs,
         startedMs,
-        Math.max(ms, startedMs), // The clock may have been set back.
+        Math.max(ms, startedMs), // Never before the start, even if the clock was set back.
         end,
         stop,
         why,

@@ -33,19 +33,19 @@ public final class RunCodec {
   /** The format version in which the expanded spec follows the submission. */
   private static final int WITH_SPEC = 2;
 
-  /** A flag in the signal field, above all signal numbers: the attempt wrote no output. */
+  /** Set in an attempt's encoded exit signal, above all signal numbers, if it wrote no output. */
   private static final int SILENT = 1 << 7;
 
-  /** A flag in the signal field: task outputs follow the message. */
+  /** Set in an attempt's encoded exit signal if task outputs follow the attempt's message. */
   private static final int HAS_VALUES = 1 << 8;
 
-  /** A flag in the cause byte: an origin follows. */
+  /** Set in the byte that encodes a submission's {@link Cause} if an {@link Origin} follows. */
   private static final int HAS_ORIGIN = 0x80;
 
-  /** A flag in the cause byte: the origin includes a backfill number. */
+  /** Set in the {@link Cause} byte if the encoded {@link Origin} includes a backfill number. */
   private static final int OF_BACKFILL = 0x40;
 
-  /** A flag in the cause byte: the origin ends with its scope and note. */
+  /** Set in the {@link Cause} byte if the encoded {@link Origin} ends with its scope and note. */
   private static final int HAS_NOTE = 0x20;
 
   private static final TaggedFields.Schema ATTEMPT_FIELDS = new TaggedFields.Schema();
@@ -297,7 +297,8 @@ public final class RunCodec {
         out.string(submission.origin().note());
       }
     } else {
-      // Ignore the flag that an upgrade sets, so that a repeated request keeps its hash.
+      // A cluster upgrade sets PREDATES_LEVEL_5 on existing jobs. Hash the job without that flag,
+      // so that a request repeated after the upgrade is still recognized as a duplicate.
       JobSpec job = submission.spec();
       JobSpec unmarked = job.predatesLevel5() ? job.with(TaskOption.PREDATES_LEVEL_5, false) : job;
       writeSubmission(submission.withFormOf(unmarked).withRequestId(""), out);

@@ -54,8 +54,9 @@ public record RunDetails(
   public record Updates(String json, long omitted, List<String> causes) {}
 
   /**
-   * The datasets that a detached run updates on success, on behalf of the task that started it.
-   * @param params the parameters that hold that task's window
+   * The datasets that this run updates on success, on behalf of a task in another run that started
+   * this run without waiting for it.
+   * @param params the parameters that hold that task's data interval
    */
   public record Delegated(List<String> datasets, Map<String, String> params) {}
 

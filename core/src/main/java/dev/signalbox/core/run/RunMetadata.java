@@ -58,7 +58,10 @@ public final class RunMetadata {
     return with(outdated(run), details -> details.afterBackfill = true);
   }
 
-  /** Adds a warning to a run that a user started without the input described by {@code wait}. */
+  /**
+   * Adds a warning to a run that a user forced to start while it still waited for an upstream job
+   * or dataset. {@code wait} describes what was missing; if it is empty, no warning is added.
+   */
   public static Submission released(Submission run, Optional<String> wait) {
     return wait.map(
             text -> withCarryover(run, Carryover.onlyWarnings(List.of(releaseWarning(text)))))

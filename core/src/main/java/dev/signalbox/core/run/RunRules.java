@@ -83,13 +83,17 @@ public final class RunRules {
     return run.taskSpec(task).standsForOthers();
   }
 
-  /** Ends a task in the given state. Only a task that waits for something may still be running. */
+  /**
+   * Forces a task to end in the given state. A live attempt is recorded as cancelled, so the task
+   * may have one only if the attempt merely waits for something and runs no program.
+   */
   public void mark(int task, TaskState state, String message) {
     if (run.task(task).live().isPresent()) {
       Outcome stopped = new Outcome(AttemptState.CANCELLED, -1, 0, message);
       emit(new RunEvent.AttemptEnded(run.id(), task, stopped, nowMs));
     }
-    // A loop item that is still WAITING takes no slot of the loop's concurrency limit.
+    // A loop item that is still WAITING does not count toward the loop's concurrency limit, so
+    // ending it must not let another item start.
     boolean letIn = run.task(task).state() != TaskState.WAITING;
     end(task, state, message);
     settle(List.of(task), letIn);
@@ -114,7 +118,8 @@ public final class RunRules {
       emit(new RunEvent.StateRead(run.id(), task, stored, first));
       return true;
     }
-    // Include the initial values, so that the run shows that the condition was evaluated.
+    // Merge in the task's declared initial values, so that the recorded values are never empty.
+    // Triggers.awaitsState takes empty values to mean that the condition is not evaluated yet.
     emit(
         new RunEvent.StateRead(
             run.id(),
@@ -238,7 +243,8 @@ public final class RunRules {
           unsettled.add(task);
         }
       }
-      // An item that ended during this call had a concurrency slot, so the next item may start.
+      // If the ended task was an item of a loop with a concurrency limit, start the next item.
+      // Tasks that this method ended itself had counted toward the limit, whatever makeRoom says.
       if (makeRoom || (context.rules().flow().admitsAfterMarks() && !ended.contains(over))) {
         FanOutLimit.next(run, over, dueToExpand).stream()
             .filter(this::endsOnEntry)
@@ -335,8 +341,9 @@ public final class RunRules {
   }
 
   /**
-   * Whether an item was skipped in a loop whose items can skip themselves. Only the items show that
-   * they can: after expansion, the loop's own task no longer has their action.
+   * Whether the loop's items can skip themselves (by exit code or timeout), and one was skipped.
+   * The ability is checked on the first item, because the task that represents an expanded loop no
+   * longer has the items' action.
    */
   private boolean hasSkippedItem(TaskSpec loop) {
     return loop.needs().stream()
@@ -403,7 +410,7 @@ public final class RunRules {
     }
     for (int task = before; task < run.tasks().size(); task++) {
       if (run.taskSpec(task).fanOut().isOfItem() && !run.taskSpec(task).isRound()) {
-        // An item's dependencies were already checked for its loop task.
+        // Start a loop item directly: its dependencies were checked before the loop was expanded.
         start(task);
         if (run.task(task).state().terminal()) {
           ended.add(task);

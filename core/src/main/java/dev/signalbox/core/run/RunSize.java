@@ -89,7 +89,10 @@ public final class RunSize {
             : HeapSize.of(ActionCodec.storedTexts(action)));
   }
 
-  /** The size of the map as released versions count it, for limits on outputs and stored values. */
+  /**
+   * Estimates the map's size in bytes, for the limits on task outputs and on values kept between
+   * runs. The formula must stay the one that released versions use.
+   */
   public static long texts(Map<String, String> map) {
     long bytes = 0;
     for (Map.Entry<String, String> each : map.entrySet()) {

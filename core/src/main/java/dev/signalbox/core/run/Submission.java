@@ -86,7 +86,8 @@ public record Submission(
   }
 
   /**
-   * The form for storage: a registered job's assets become ids, since the registry has the files.
+   * Returns the compact form for storage. A registered job's assets (its files) are replaced by
+   * their ids, because the job registry already stores the contents.
    */
   public Submission brief() {
     return origin.version() > 0 && !origin.ownAssets()
@@ -120,8 +121,8 @@ public record Submission(
   }
 
   /**
-   * Removes a data interval that was filled in by default, so that a repeated request still matches
-   * after the next scheduled time.
+   * Removes the data interval if the server filled it in by default. That default changes with each
+   * scheduled time, so with it a repeated request would not be recognized as a duplicate.
    */
   Submission withoutImpliedWindow() {
     return origin.impliedWindow()

@@ -48,7 +48,8 @@ public final class TaskDatasets {
   public static List<String> producedAtEnd(Run run, int task, FlowRules flow) {
     TaskSpec spec = run.taskSpec(task);
     List<String> names = DatasetUse.of(spec).produces();
-    // Items update a loop's datasets, because a loop over a literal list has no task of its own.
+    // The last item of a for-each loop updates the datasets, not the task that represents the whole
+    // loop, because a loop over a literal list has no such task.
     boolean isLoop = spec.fanOut().standsForOthers(spec.name());
     if (names.isEmpty()
         || !isComplete(run, task)
@@ -71,7 +72,10 @@ public final class TaskDatasets {
         .anyMatch(fullName(run, task, name)::equals);
   }
 
-  /** Whether the task runs data checks on a loop whose writers of this dataset were all skipped. */
+  /**
+   * Whether the task runs data checks on other tasks that produce the dataset, and none of those
+   * has succeeded. Nothing was written then, so the dataset must not be updated.
+   */
   private static boolean checksUnwritten(Run run, int task, String name) {
     List<TaskState> writers =
         CheckedTasks.checkedBy(run.spec(), run.taskSpec(task)).stream()
@@ -81,7 +85,10 @@ public final class TaskDatasets {
     return !writers.isEmpty() && !writers.contains(TaskState.SUCCEEDED);
   }
 
-  /** Whether the task has only started a job, or is a nested job whose tasks were all skipped. */
+  /**
+   * Whether the task succeeded without producing its datasets: it only started a separate run of
+   * another job, or it is a nested job whose tasks were all skipped.
+   */
   private static boolean hasLeftWorkUndone(Run run, int task) {
     TaskSpec spec = run.taskSpec(task);
     return spec.startsRun()
@@ -145,8 +152,8 @@ public final class TaskDatasets {
 
   /** The name of the task's loop, if that loops over a literal list; otherwise empty. */
   private static String plainLoop(TaskSpec task) {
-    // Job calls and waits need no case here: if they produce datasets, their loops are always
-    // expanded at run time.
+    // Items of such a loop are recognized by their environment variable. Tasks that call a job or
+    // wait need no other check: if they produce datasets, their loops are expanded at run time.
     return task.fanOut().isNone() && task.env().containsKey(FanOut.VARIABLE) ? task.listLoop() : "";
   }
 

@@ -168,7 +168,8 @@ public final class Triggers {
         return new Verdict.Skip(FrozenText.NEEDS + need);
       }
       if (rule == TriggerRule.ALL_SUCCEEDED && state == TaskState.SKIPPED && skip == null) {
-        // Whether this skip counts as a failure is known only once all dependencies have ended.
+        // The task will be skipped, but do not return yet. Another dependency may still fail, which
+        // decides whether later tasks see this skip as caused by a failure.
         skip = new Verdict.Skip(FrozenText.NEEDS + need);
       }
       if (!state.terminal()) {

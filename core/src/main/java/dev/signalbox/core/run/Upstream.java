@@ -83,7 +83,8 @@ public final class Upstream {
       String name = open.remove();
       int need = run.spec().indexOf(name);
       TaskState state = run.task(need).state();
-      // A loop's own failed items count even if the loop is optional.
+      // Failures of optional tasks are ignored, except when "task" is a loop and the failed task is
+      // one of its own items.
       boolean isItem = run.taskSpec(need).fanOut().of().equals(spec.name());
       if (state.failure() && (isItem || !isTolerated(run, need))) {
         return Optional.of(name);

@@ -208,7 +208,8 @@ public final class BackfillDecisions {
   }
 
   /**
-   * The job's current spec, with the release semantics (0.4 or 0.5) that the backfill began with.
+   * The job's current spec, but with the {@link JobRules} version that the job had when the
+   * backfill began, so that all runs of the backfill have the same semantics.
    */
   private static JobSpec specOf(BackfillOrder order, RegisteredJob job) {
     boolean old = order.rules() == JobRules.V0_4;
@@ -228,7 +229,10 @@ public final class BackfillDecisions {
         && waitsFor(state, backfill, _ -> true).isEmpty();
   }
 
-  /** Describes what the backfill's next run waits for. The text names only the visible jobs. */
+  /**
+   * Describes what the backfill's next run waits for; empty if nothing blocks it.
+   * @param visible the jobs that the caller may see; the text names no others
+   */
   public static Optional<String> waitsFor(
       ScheduleView state, Backfill backfill, Predicate<String> visible) {
     Tick tick = backfill.next().orElse(null);

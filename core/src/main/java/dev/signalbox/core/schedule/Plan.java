@@ -270,7 +270,8 @@ public record Plan(
     if (!ticks.isEmpty()) {
       return downstream.isBefore(ticks.getFirst());
     }
-    // The next data interval is known once the leader has computed the next scheduled time.
+    // No upcoming time is known. When data intervals are compared, the next one could still overlap
+    // the downstream run's, so return false while the leader has more times to compute.
     return (downstream.byWindow() && !paused)
         ? !needsTicks()
         : knownMs >= downstream.tick().needsUntilMs();

@@ -102,7 +102,10 @@ public final class Plans {
     return due(nowMs, countMax, _ -> 0);
   }
 
-  /** The due plans, without those postponed by {@code heldUntilMs}, which must not delay others. */
+  /**
+   * Up to {@code countMax} plans whose next run is due. Plans whose {@code heldUntilMs} is in the
+   * future are filtered out before the limit applies, so that they cannot starve the others.
+   */
   public List<Plan> due(long nowMs, int countMax, ToLongFunction<Plan> heldUntilMs) {
     return due.entrySet().stream()
         .takeWhile(next -> next.getKey().timeMs() <= nowMs)
@@ -259,7 +262,8 @@ public final class Plans {
       enlist(plan);
       next(plan).ifPresent(next -> coming.add(Map.entry(next, plan)));
     }
-    // The input is in name order and the sort is stable. Comparing names again would take seconds.
+    // Sort by time only. The plans arrive in job name order and the sort is stable, so ties stay in
+    // name order. Comparing the names too would take seconds in a large snapshot.
     coming.sort((a, b) -> Long.compare(a.getKey().timeMs(), b.getKey().timeMs()));
     TreeMaps.putAll(due, coming);
   }

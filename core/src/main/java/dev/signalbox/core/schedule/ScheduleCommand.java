@@ -60,7 +60,7 @@ public sealed interface ScheduleCommand extends Command {
     }
   }
 
-  /** Null if the tag belongs to another command. */
+  /** Decodes a schedule command. Returns null if the type tag belongs to another command. */
   static @Nullable Command read(int tag, ByteReader in) {
     return switch (tag) {
       case PlanTicks.TAG -> readTicks(in, TickCodec::read);

@@ -62,13 +62,19 @@ public final class ScheduleDecisions {
     }
   }
 
-  /** The next scheduled run's deadline if it waits for its namespace's quota; otherwise 0. */
+  /**
+   * Until when the plan needs no processing: the deadline of its next run if that run waits for the
+   * namespace's quota, or else 0.
+   */
   public static long heldUntilMs(ScheduleView state, Plan plan) {
     boolean held = plan.waits() && lacksQuota(state, plan).isPresent();
     return held ? plan.waiting().deadlineMs() : 0;
   }
 
-  /** Describes the quota that blocks the next run; empty if it can cancel a run to make room. */
+  /**
+   * Describes the namespace quota that blocks the next scheduled run. Empty if there is room, or if
+   * the run can make room by cancelling an older run of the job.
+   */
   private static Optional<String> lacksQuota(ScheduleView state, Plan plan) {
     Optional<String> lack = state.readyQueues().quotas().lacksForRun(plan.job());
     if (lack.isEmpty() || !state.admissionRules().replacesAtQuota()) {
@@ -129,7 +135,8 @@ public final class ScheduleDecisions {
         && !released
         && (timeoutMs == 0 || state.clockMs() < Plans.timeoutMs(plan))) {
       markWaiting(step, plan, job, lack.get());
-      // The class Plans watches upstream schedules. For other inputs, suspend until they change.
+      // If Plans.lacks sees the missing input, Plans already stops listing this schedule as due.
+      // Otherwise suspend the schedule explicitly, until one of its inputs changes.
       if (!plan.waiting().held() && state.plans().lacks(plan).isEmpty()) {
         step.emit(new ScheduleEvent.TickHeld(plan.job(), true));
       }
@@ -143,7 +150,8 @@ public final class ScheduleDecisions {
     if (state.liveRuns() >= StateView.LIVE_RUNS_MAX || !state.hasQueue(job.spec().queue())) {
       return false;
     }
-    // Wait for the leader to compute the next time, which shows whether this run is the latest.
+    // Tasks may read run.latest, which tells whether this is the most recent scheduled time. Delay
+    // the run until the leader has computed the following time, which decides that value.
     if (plan.needsTicks()
         && plan.knownMs() < state.clockMs()
         && RunMetadata.mayBeRead(job.spec(), state.level())) {
@@ -169,9 +177,10 @@ public final class ScheduleDecisions {
   }
 
   /**
-   * Cancels the runs that the new run replaces, and returns whether it fits into the quota. With
-   * {@code overlap: cancel} alone, it would start beside the cancelled run. At a full quota it
-   * therefore waits for that run to end, so that runs that never end cannot pile up.
+   * Cancels the job's older runs that must give way to the new run, and returns whether the new run
+   * fits into the namespace's quota. With only {@code overlap: cancel}, the new run normally starts
+   * while the cancelled one is still stopping. At a full quota it waits for that run to end, so
+   * that runs that never stop cannot pile up.
    */
   private static boolean makeRoom(
       Step<? extends ScheduleView> step, Plan plan, RegisteredJob job, Submission submission) {

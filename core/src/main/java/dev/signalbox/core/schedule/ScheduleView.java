@@ -31,7 +31,10 @@ public interface ScheduleView extends SubmissionView {
   /** A live run that a dataset update has started for the data interval of {@code tick}. */
   Optional<Long> triggeredRunFor(String job, Tick tick);
 
-  /** The error message if the data interval of {@code tick} starts before the dataset's first. */
+  /**
+   * Returns an error message if the data interval of {@code tick} starts before the earliest
+   * interval that the dataset covers.
+   */
   Optional<String> tooEarly(String dataset, Tick tick);
 
   ScheduleRules scheduleRules();

@@ -13,7 +13,10 @@ public final class TickCodec {
   /** Marks that three UTC offsets follow. No real offset is this large. */
   private static final int SEVERAL_OFFSETS = 1_000_000;
 
-  /** A third value of the stored waiting flag: the next run waits, and its deadline follows. */
+  /**
+   * Written in place of the boolean (0 or 1) that says whether the next scheduled run waits for
+   * other jobs. It means that the run waits, and that its deadline follows.
+   */
   private static final int WAITS_UNTIL = 2;
 
   private static final TaggedFields.Schema FIELDS = new TaggedFields.Schema();
@@ -112,7 +115,8 @@ public final class TickCodec {
       ran.add(in.varint());
     }
     if (ran.size() % 2 != 0) {
-      // The old format stored single times instead of ranges.
+      // "ran" must hold (first, last) pairs, but the old format stored single times. Complete the
+      // last pair by repeating its time.
       ran.add(ran.getLast());
     }
     Plan.Wait waits = old ? Plan.Wait.NONE : readWait(in);

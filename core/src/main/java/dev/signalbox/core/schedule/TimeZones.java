@@ -12,7 +12,7 @@ import java.util.TreeMap;
 public final class TimeZones {
   private final Map<String, TimeZoneRules> byId = new TreeMap<>();
 
-  /** Empty for a zone with a fixed offset. */
+  /** The rules of the schedule's time zone; empty if the zone has a fixed UTC offset. */
   public Optional<TimeZoneRules> of(Schedule schedule) {
     return Optional.ofNullable(byId.get(schedule.timezone()));
   }

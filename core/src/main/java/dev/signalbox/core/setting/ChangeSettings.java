@@ -26,7 +26,7 @@ public record ChangeSettings(List<Setting> before, List<Setting> after) implemen
     SettingCodec.write(after, out);
   }
 
-  /** Null if the tag belongs to another command. */
+  /** Decodes this command. Returns null if the type tag belongs to another command. */
   public static @Nullable Command read(int tag, ByteReader in, SettingCodec codec) {
     return tag == TAG ? new ChangeSettings(codec.read(in), codec.read(in)) : null;
   }

@@ -28,7 +28,10 @@ public interface Setting {
     return StateBudget.CLUSTER;
   }
 
-  /** The wall time after which the next change of any record removes this one. */
+  /**
+   * The wall time at which this setting expires. An expired setting is removed the next time that
+   * any setting changes.
+   */
   default long obsoleteMs() {
     return Long.MAX_VALUE;
   }

@@ -34,7 +34,8 @@ public final class SettingDecisions {
       if (StateBudget.exceedsShared(own, rest.count(added.kind()) + 1L, Settings.RECORDS_MAX)) {
         return Step.rejected(Reason.TOO_MANY_AUTH_RECORDS, Integer.toString(Settings.RECORDS_MAX));
       }
-      // A namespace with a full budget still needs API tokens, so that its users can clean up.
+      // A new API token counts against its namespace's memory budget. Check it against the more
+      // lenient PROGRESS limit, because users of a full namespace need a token to clean it up.
       boolean adds = !added.owner().isEmpty() && now.get(added.kind(), added.key()).isEmpty();
       Optional<String> full =
           budget.rejection(

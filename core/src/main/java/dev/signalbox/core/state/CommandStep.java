@@ -219,7 +219,8 @@ final class CommandStep implements Step<State> {
    */
   Decision settle(Decision decision) {
     int settled = endAwaitingTasks(0);
-    // A scheduled run that waits for a quota gets the freed capacity before any submission can.
+    // A run that ended may have freed room in its namespace's quota. Start due scheduled runs now,
+    // so that they get that room before a later submission can take it.
     if (!ended.isEmpty() && ended.stream().anyMatch(state.readyQueues().quotas()::limitsRunsOf)) {
       ScheduleDecisions.passTicks(this);
     }
@@ -293,7 +294,10 @@ final class CommandStep implements Step<State> {
         event -> emit(event instanceof RunEvent.TasksExpanded expanded ? withEngines(expanded) : event));
   }
 
-  /** Applies default engines to new tasks only. Others keep theirs, even if the default changed. */
+  /**
+   * Applies the default engine, namespace bindings and default resources to the tasks that an
+   * expansion has added. Existing tasks keep theirs, even if the defaults have changed since.
+   */
   private RunEvent withEngines(RunEvent.TasksExpanded expanded) {
     Run run = state.run(expanded.run()).orElseThrow();
     int before = run.tasks().size();

@@ -46,7 +46,8 @@ public final class Holders {
           state.taskStates().all().forEach(each -> add(each.key().job(), each.bytes()));
       case DATASETS ->
           state.datasets().after("").forEach(each -> add(each.name(), DatasetSizes.of(each)));
-      // Jobs share their pending updates in memory, so charge each entry the mean size.
+      // Several jobs can share one pending dataset update in memory, so it has no exact size per
+      // job. Estimate a job's share as its number of updates times their mean size.
       case PENDING_UPDATES ->
           state
               .datasets()

@@ -21,14 +21,15 @@ import java.util.List;
  */
 public final class Recovery {
   /**
-   * The lost cluster may have started more runs. Their ids must not be reused, because users
-   * remember them, and containers and pods are named after them.
+   * How many run ids the new cluster skips. The lost cluster may have started runs after its last
+   * known state. Their ids must not be reused, because users remember them, and containers and pods
+   * are named after them.
    */
   public static final long SKIPPED_IDS = 1_000_000;
 
   /**
-   * The new log must start past any index that a token or worker has seen, or servers would wait
-   * for that entry.
+   * How many log indexes the new cluster skips. Clients' run tokens and workers may carry later
+   * indexes of the lost log, and a server would block until its own log reached such an index.
    */
   private static final long SKIPPED_ENTRIES = 1_000_000_000;
 

@@ -23,7 +23,11 @@ final class RunIndexes {
   private final ReadyQueues readyQueues;
   private final Predicate<Run> held;
 
-  /** A run that matches {@code held} has timers, but is in no ready queue. */
+  /**
+   * Creates empty indexes.
+   * @param held tests whether a run must not start yet. Such a run is left out of the ready queues,
+   * but its timers still fire
+   */
   RunIndexes(ReadyQueues readyQueues, Predicate<Run> held) {
     this.readyQueues = readyQueues;
     this.held = held;

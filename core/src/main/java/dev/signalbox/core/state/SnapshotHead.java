@@ -127,7 +127,8 @@ final class SnapshotHead {
     if (!state.readyQueues().pools().sizes().isEmpty()) {
       fields.put(POOLS, state.readyQueues().pools()::write);
     }
-    // With STATE_BUDGET, tasks' stored values and notes can be large, so they get their own blocks.
+    // Older feature levels store task state and run notes in this first block. From STATE_BUDGET on
+    // they can be large, so StateCodec writes them as separate blocks instead.
     boolean inHead = !state.level().has(Feature.STATE_BUDGET);
     if (inHead && !state.taskStates().isEmpty()) {
       fields.put(TASK_STATES, state.taskStates()::write);

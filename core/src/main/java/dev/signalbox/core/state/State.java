@@ -385,7 +385,7 @@ public final class State implements AttemptView, LineageView, SettingView {
 
   void setSettings(Settings other) {
     auth = new AuthState(other);
-    settings = other; // Last, so that auth is never older than the settings' version.
+    settings = other; // After auth, so a thread that sees the new version also sees its auth.
     readyQueues.quotas().configure(auth, rules().limits());
   }
 

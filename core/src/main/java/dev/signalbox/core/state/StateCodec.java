@@ -58,15 +58,21 @@ public final class StateCodec {
   private static final int VERSION = 10;
 
   /**
-   * Still written at feature level 4. Tasks' stored values and notes are in the first block, and
-   * request ids have no owner.
+   * The snapshot format before memory budgets, still written at feature level 4. Task state and run
+   * notes are in the first block, and request ids have no owner.
    */
   private static final int VERSION_WITHOUT_BUDGET = 9;
 
-  /** Still written for a state without datasets, and so always at feature level 3. */
+  /**
+   * The snapshot format before datasets. It is still written for a state that has none, and so
+   * always at feature level 3.
+   */
   private static final int VERSION_WITHOUT_DATASETS = 8;
 
-  /** Still written at feature level 2, so that old servers can read it and compare hashes. */
+  /**
+   * The snapshot format written at feature level 2, so that old servers can read it and compare
+   * hashes.
+   */
   private static final int VERSION_WITHOUT_EXTENSIONS = 7;
 
   private static final int VERSION_WITHOUT_ASSETS = 6;
@@ -295,7 +301,8 @@ public final class StateCodec {
       var codec = new DatasetCodec();
       readEach(in, each -> state.evolve(new DatasetsChanged(codec.read(each), false)));
     }
-    // Apply after the runs, because a deleted queue remains while it has runs.
+    // Apply the queue settings only after the runs are restored. A deleted queue remains while it
+    // has runs, so applying its deletion earlier would drop it.
     queues.forEach(state::evolve);
     readRequests(in, state, version);
     if (version > VERSION_WITHOUT_BUDGET) {
@@ -345,7 +352,7 @@ public final class StateCodec {
   private static void readPlans(DataInputStream stream, State state, int version)
       throws IOException {
     List<Plan> plans = new ArrayList<>();
-    // Plans and jobs are both sorted by name.
+    // Plans and jobs are both sorted by job name, so one pass over the jobs finds each plan's job.
     Iterator<RegisteredJob> jobs = state.jobs().all().iterator();
     for (byte[] bytes = block(stream); bytes.length > 0; bytes = block(stream)) {
       ByteReader in = new ByteReader(bytes);

@@ -19,7 +19,10 @@ import java.util.stream.Stream;
  * wait, and do not count toward rejection or replacement, because they cover different times.
  */
 public final class JobLimits {
-  /** The most runs that one log entry cancels. More can exist only from before the job's limit. */
+  /**
+   * The most older runs that one new run cancels. A job can have more only if they were submitted
+   * before it got its concurrency limit.
+   */
   private static final int REPLACED_MAX = 1_000;
 
   private JobLimits() {}
@@ -41,9 +44,9 @@ public final class JobLimits {
   }
 
   /**
-   * Describes the namespace quota that blocks the submission. A run that replaces another is
-   * exempt. The excess is bounded: the new run stays queued until the old one has ended, and a
-   * queued run ends at once if it is itself replaced.
+   * Describes the namespace quota that blocks the submission, if any. A run that cancels an older
+   * run of its job to take its place may exceed the quota. The excess is bounded: the new run stays
+   * queued until the old one has ended, and ends at once if a still newer run cancels it.
    */
   public static Optional<String> lacksQuota(SubmissionView state, Submission next) {
     Quotas quotas = state.readyQueues().quotas();
@@ -67,7 +70,7 @@ public final class JobLimits {
         .toList();
   }
 
-  /** Cancels the runs that the new run replaces, if any. */
+  /** Cancels older runs of the job, if its concurrency limit makes them give way to a new run. */
   public static void makeRoom(Step<? extends SubmissionView> step, Submission next) {
     List<RunId> replaced = replacedBy(step.state(), next);
     if (!replaced.isEmpty()) {

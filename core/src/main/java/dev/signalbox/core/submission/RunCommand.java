@@ -60,7 +60,7 @@ public sealed interface RunCommand extends Command {
     }
   }
 
-  /** Null if the tag belongs to another command. */
+  /** Decodes a run command. Returns null if the type tag belongs to another command. */
   static @Nullable Command read(int tag, ByteReader in) {
     return switch (tag) {
       case SubmitRun.TAG -> new SubmitRun(RunCodec.readSubmission(in));

@@ -122,8 +122,9 @@ public final class RunDecisions {
   }
 
   /**
-   * Whether all tasks need the same labels and resources. This matters because the worker for a
-   * queued run is chosen without regard to tasks that a user has marked as done.
+   * Whether all tasks need the same worker labels and resources. Only then may a user mark a task
+   * of a queued run as done: the run's first worker is chosen as if no task were marked, and must
+   * suit whichever task starts instead.
    */
   private static boolean beginsAnywhere(Run run) {
     return run.spec().tasks().stream()
@@ -154,7 +155,8 @@ public final class RunDecisions {
     if (!tasks.stream().allMatch(task -> isMarkable(run.get(), task, flow))) {
       return Step.rejected(Reason.TASK_BEGUN, mark.run() + "/" + mark.task());
     }
-    // The items of a loop over a literal list have the same neighbours, so check only one.
+    // Several tasks are marked at once only if they are items of one loop. Those have the same
+    // upstream and downstream tasks, so checking the first for a bypassed approval is enough.
     Optional<String> approval =
         Approvals.bypassedByMark(run.get(), tasks.getFirst(), mark.state(), step.state().jobs());
     if (approval.isPresent()) {
@@ -165,7 +167,7 @@ public final class RunDecisions {
               + "; approve or reject that, or cancel the run");
     }
     for (int task : tasks) {
-      // Check again: marking one item can end or start another, such as a later stage of it.
+      // Check isMarkable again, because marking one task of the list can end or start a later one.
       if (step.state().run(mark.run()).filter(now -> isMarkable(now, task, flow)).isPresent()) {
         step.rulesOf(mark.run()).mark(task, mark.state(), mark.message());
       }

@@ -86,7 +86,8 @@ public final class SeparateRuns {
       endAttempt(
           step, run.id(), ref.task(), outcome.with(Map.of(RUN_OUTPUT, finished.id().toString())));
     } else if (!task.state().terminal()) {
-      // The task is between attempts, and its next attempt would start the job again.
+      // The waiting task is between attempts. End it now with the finished run's result, or its
+      // next attempt would start the job a second time.
       step.rulesOf(run.id())
           .mark(ref.task(), succeeded ? TaskState.SUCCEEDED : TaskState.FAILED, outcome.message());
     }

@@ -12,13 +12,14 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * An event that a task sends by writing an output.
- *
- * @param id each job starts one run for an event with this id, as long as request ids are retained
+ * An event that a task sends by writing a task output, to start the jobs that listen for it.
+ * @param id the deduplication key: a job starts only one run per id, for as long as the cluster
+ * retains request ids
  */
 public record TaskEvent(String event, String id, Map<String, String> fields) {
   /**
-   * The output's name. A task may write it many times, so each value has this name with a suffix.
+   * The name of the task output that carries events. A task may send many events, so outputs with
+   * this name followed by an underscore and a suffix count too.
    */
   public static final String OUTPUT = "signalbox_event";
 
@@ -54,7 +55,10 @@ public record TaskEvent(String event, String id, Map<String, String> fields) {
             .toList();
   }
 
-  /** The rows of a SQL result arrive joined by commas, or as a JSON array of strings. */
+  /**
+   * Parses one JSON event, or a list of them. A SQL task produces one event per result row, either
+   * joined by commas or as a JSON array of strings.
+   */
   private static Stream<TaskEvent> parse(String text, int depth) {
     if (text.isEmpty()) {
       return Stream.empty();

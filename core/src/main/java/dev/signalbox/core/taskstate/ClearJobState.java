@@ -20,7 +20,7 @@ public record ClearJobState(String job) implements Command {
     out.uses(Feature.STATE_BUDGET).u8(TAG).string(job);
   }
 
-  /** Null if the tag belongs to another command. */
+  /** Decodes this command. Returns null if the type tag belongs to another command. */
   public static @Nullable Command read(int tag, ByteReader in) {
     return tag == TAG ? new ClearJobState(in.string()) : null;
   }

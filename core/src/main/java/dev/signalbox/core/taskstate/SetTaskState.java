@@ -31,7 +31,7 @@ public record SetTaskState(StateKey key, Map<String, String> values, String auth
         .string(author);
   }
 
-  /** Null if the tag belongs to another command. */
+  /** Decodes this command. Returns null if the type tag belongs to another command. */
   public static @Nullable Command read(int tag, ByteReader in) {
     return tag == TAG
         ? new SetTaskState(new StateKey(in.string(), in.string()), in.map(), in.string())

@@ -69,8 +69,9 @@ public final class WorkingCopies {
   }
 
   /**
-   * Whether a stored time or number would decrease; other values have no order. This can happen
-   * because a task may store the date that it processed, regardless of the value that it read.
+   * Whether replacing {@code from} with {@code to} would decrease a time or a number, such as a
+   * watermark; other values have no order. A retry of an old run can cause this, if its task stores
+   * the date that it processed regardless of the value that it read.
    */
   private static boolean goesBack(Values from, Values to) {
     return from.texts().entrySet().stream()

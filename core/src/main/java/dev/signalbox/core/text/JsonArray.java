@@ -152,7 +152,7 @@ public final class JsonArray {
     for (char c = next(); c != '"'; c = next()) {
       string.append(c == '\\' ? escaped() : c);
     }
-    // Half of a surrogate pair has no UTF-8 form.
+    // Reject unpaired surrogates, because they cannot be encoded as UTF-8.
     require(string.codePoints().noneMatch(c -> Character.getType(c) == Character.SURROGATE));
     return string.toString();
   }

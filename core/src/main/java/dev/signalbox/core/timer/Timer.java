@@ -66,9 +66,9 @@ public record Timer(long timeMs, long run, int task, Kind kind) implements Compa
   }
 
   /**
-   * When the timeout starts counting. A {@code wait-for} task counts from its first attempt,
-   * because the earlier attempts were only lost. An attempt that took over a running pod counts
-   * from the pod's start.
+   * When the attempt's timeout starts counting. A {@code wait-for} task gets a new attempt only if
+   * its worker is lost, which must not extend the wait, so it counts from its first attempt. An
+   * attempt that took over a running pod counts from the pod's start.
    */
   private static long beganMs(TaskSpec spec, Task task, Attempt live) {
     long firstMs = task.attempts().getFirst().startedMs();

@@ -166,7 +166,8 @@ public final class TokenCodec {
               new Token(run, index, new Cursor(changes, turn, positions, delivered), createdMs))
           : Optional.empty();
     } catch (MalformedException | IllegalArgumentException e) {
-      // The signature is valid, so a newer version wrote this token.
+      // The signature was already verified, so a newer version wrote this token in a format that
+      // this one cannot read. Treat it as invalid.
       return Optional.empty();
     }
   }

@@ -67,7 +67,8 @@ case Action.JobCall call -> call(call);
     Map<String, String> params = new TreeMap<>(call.params());
     params.keySet().removeIf(ValueNames::isVariable);
     check.variables(".params", params, Bounds.PARAMS_MAX);
-    // A started nested job also stores its variables and parameter types among its arguments.
+    // Check the size of the remaining arguments too. Once a nested job has started, they hold its
+    // resolved variables and parameter types. Before that, passing a variable is an error.
     Map<String, String> rest = new TreeMap<>(ActionCodec.arguments(call));
     rest.keySet().removeAll(params.keySet());
     rest.forEach(
@@ -117,7 +118,8 @@ case Action.JobCall call -> call(call);
   }
 
   private void waitWithText(String text) {
-    // As in earlier releases, also count the overhead of three unused strings of a wait task.
+    // Earlier releases counted three more (empty) strings of a wait task toward the job's size
+    // limit. Count their overhead too, so that exactly the same jobs are accepted.
     check.countBytes(3L * Bounds.TEXT_BYTES);
     check.text(".waitFor", text, Bounds.VALUE_BYTES_MAX);
     waitSettings();

@@ -38,7 +38,10 @@ public record DefaultEngines(String cluster, Map<String, String> queues) {
     return job.withTasks(tasks);
   }
 
-  /** Interactive tasks stay on the server, because pods cannot read input. */
+  /**
+   * Assigns the engine to a task that has no {@code runs-on} and would then run in a pod. Tasks
+   * that read client input are left unchanged, because pods cannot receive it.
+   */
   private static TaskSpec on(String engine, TaskSpec task) {
     TaskSpec moved = task.withRunsOn(engine);
     return task.runsOn().isEmpty() && !task.input() && Engines.isInPod(moved) ? moved : task;

@@ -28,7 +28,8 @@ public final class Engines {
 
   /** Whether the task starts a program, as opposed to waiting or grouping other tasks. */
   public static boolean isProgram(TaskSpec task) {
-    // A loop counts, because its task has the container and the labels of its items.
+    // A loop counts as a program, because it carries the container and runs-on labels with which
+    // its items will run.
     return task.action() instanceof Action.Program || task.action() instanceof Action.Loop;
   }
 

@@ -61,7 +61,7 @@ public final class SpecCheck {
   public SpecCheck(JobSpec spec, Map<String, String> params) {
     spec(spec);
     spec.tasks().stream()
-        // A nested job was checked separately, with its own parameters.
+        // Skip the tasks of nested jobs, which were checked with their own job's parameters.
         .filter(task -> task.parent().isEmpty())
         .forEach(task -> references(task, params));
     at = "";

@@ -59,7 +59,8 @@ public record Variables(Values values, String problem) {
       String fullName = FullName.in(FullName.namespace(job.name()), name);
       Optional<String> value = lookup.apply(fullName);
       if (value.isEmpty() && !required.contains(name)) {
-        // A template may supply a default, and otherwise reports the missing variable itself.
+        // No task requires this missing variable, so it is no error here. A template file that
+        // mentions it either supplies a default, or reports it when it is rendered.
         continue;
       }
       if (value.isEmpty()) {
@@ -146,7 +147,8 @@ public record Variables(Values values, String problem) {
     }
     for (String written : Datasource.all(task).toList()) {
       String source = EarlyVariables.replace(written, values);
-      // An empty variable would select the driver's default database.
+      // After substitution, the data source must be a name or a plain URL. Reject blank variables
+      // too, because an empty database name would select the driver's default database.
       if (EarlyVariables.areIn(written)
           && (!(Bounds.isName(source) || Datasource.isPlainUrl(source))
               || EarlyVariables.names(written)
@@ -196,7 +198,7 @@ public record Variables(Values values, String problem) {
   private static Set<String> namedByTasks(JobSpec job, boolean exact) {
     Set<String> names = new TreeSet<>();
     for (TaskSpec task : job.tasks()) {
-      // A nested job resolves its own variables.
+      // Skip the tasks of nested jobs, whose variables are resolved separately.
       if (task.parent().isEmpty()) {
         named(task, exact, names);
       }

@@ -31,7 +31,7 @@ public final class Items {
     if (new TypedValue(value, type).isNull()) {
       throw new InvalidListException("is null; give it a default, such as :-[]");
     }
-    // An object is one item.
+    // Wrap a single JSON object in an array, so that it becomes one item.
     Optional<List<String>> array =
         JsonArray.items(value.strip().startsWith("{") ? "[" + value + "]" : value);
     if (array.isPresent()) {
@@ -52,7 +52,10 @@ public final class Items {
         .toList();
   }
 
-  /** Dropping an empty item would hide it, and running it would turn {@code a/${each}} into a/. */
+  /**
+   * Rejects a list with an empty item. Dropping the item would hide the mistake, and running it
+   * would turn a path such as {@code a/${each}} into its parent directory.
+   */
   private static List<String> withoutEmpty(List<String> items) throws InvalidListException {
     int empty = items.indexOf("");
     if (empty >= 0) {

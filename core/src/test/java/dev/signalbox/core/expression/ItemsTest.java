@@ -83,7 +83,8 @@ class ItemsTest {
           TaskSpec.of("t", new Action.Command(texts(random))).withEnv(Map.of("V", text(random)));
       List<String> items = texts(random);
       List<TaskSpec> tasks = new ArrayList<>(FanOut.tasks(task, items, new HashSet<>()));
-      // The padding reaches the size limit by the estimate, so the real size must exceed it.
+      // Pad the job until its estimated size equals the size limit. The estimate is a lower bound,
+      // so the exact check must then report that the job is too large.
       int rest = Bounds.SPEC_BYTES_MAX - (int) TaskSize.ofCopies(task, items);
       JobSpec job = JobSpec.of("j", tasks.toArray(TaskSpec[]::new));
       SpecCheck check = new SpecCheck(job, Map.of());

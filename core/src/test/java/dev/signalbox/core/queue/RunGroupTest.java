@@ -31,8 +31,8 @@ class RunGroupTest {
   }
 
   /**
-   * The number of candidate runs per key, which bounds the cost of choosing a run or updating a
-   * key.
+   * For each concurrency key, the number of runs that the scheduler considers starting next. That
+   * number bounds the cost of choosing a run or updating a key.
    */
   private static Map<Integer, Integer> choices(ReadyQueues readyQueues) {
     Map<Integer, Integer> choices = new TreeMap<>();

@@ -110,7 +110,8 @@ class DiskFormatTest {
   }
 
   /**
-   * The bytes {@code 0101} encode the two options. Request deduplication needs these exact bytes.
+   * The bytes {@code 0101} encode the two boolean options of {@code Action.Sql}. Duplicate requests
+   * are detected by a hash of the encoding, so these bytes must never change.
    */
   @Test
   void sqlOptionsKeepTheBytesOfTheFirstRelease() {

@@ -77,7 +77,8 @@ class FanOutTest {
     assertThat(story.run(run).task(0).message()).isEqualTo("needs load.b");
     assertThat(story.run(run).state()).isEqualTo(RunState.FAILED);
 
-    // The retry has only the failed item, which must not wait for the omitted ones.
+    // A retry contains only the failed loop item. That item must be ready at once, and not wait for
+    // the successful items that the retry omits.
     JobSpec left = PartialRetry.unfinished(story.run(run)).orElseThrow();
     RunId again = story.submit(Submission.of(left));
     assertThat(story.tasks(again)).isEqualTo("load=WAITING load.b=READY");

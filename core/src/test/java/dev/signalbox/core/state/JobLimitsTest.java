@@ -142,7 +142,8 @@ class JobLimitsTest {
     story.ended(new RunId(1), 0, AttemptState.CANCELLED);
     fill();
     assertThat(running()).containsExactly(2L, 3L);
-    // A queued run is replaced too, and ends immediately.
+    // Each submission cancels the previous run with its key. A run that is still queued ends
+    // immediately.
     story.submit(of(job, "x"));
     story.submit(of(job, "x"));
     story.submit(of(job, "x"));

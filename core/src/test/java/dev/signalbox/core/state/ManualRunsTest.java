@@ -114,7 +114,8 @@ class ManualRunsTest {
     story.accept(new RegistryCommand.PauseJob("job", false, true));
     story.pass(0);
     assertThat(story.state.runs()).isEmpty();
-    // If no computed scheduled times are left, the leader continues from the current time.
+    // Resuming dropped the missed scheduled times. Supply the next one from the current time on, as
+    // the leader does when none are left.
     Tick next = tick(seconds + 1L);
     story.accept(
         new ScheduleCommand.PlanTicks("job", story.state.clockMs(), List.of(next), next.timeMs()));

@@ -33,7 +33,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Tests nested jobs, whose tasks become part of the calling run. */
+/** Tests nested jobs: a task names another job, whose tasks are then added to the same run. */
 class NestedJobsTest {
   private final Story story = Story.withSlots(8);
 

@@ -51,7 +51,7 @@ final class RandomPipeline {
           TriggerRule.ALL_DONE,
           TriggerRule.ANY_FAILED);
 
-  /** Two items are not valid in task names, so their tasks are numbered. */
+  /** Loop items. Those with a slash are invalid in task names, so their tasks get numbers. */
   private static final List<String> ITEMS = List.of("north", "a/1", "south", "a/2");
 
   final Story story = Story.withSlots(1);

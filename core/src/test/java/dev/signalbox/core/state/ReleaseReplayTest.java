@@ -22,7 +22,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** At a release's feature level, this build decides and stores exactly what that release did. */
 class ReleaseReplayTest {
-  /** A whole release takes up to a minute of CPU, which is too close to the timeout under load. */
+  /**
+   * How many test cases each release's recorded scenarios are split into. Replaying all in one
+   * takes up to a minute of CPU, which is too close to the test timeout under load.
+   */
   private static final int PARTS = 4;
 
   static List<Path> releases() throws IOException {

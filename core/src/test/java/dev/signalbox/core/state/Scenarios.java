@@ -101,7 +101,7 @@ final class Scenarios {
       }
     }
     if (state.level() == FeatureLevel.L1) {
-      // Snapshots of level 1 are read, but never written.
+      // This build cannot write snapshots of feature level 1, so digest only the live runs.
       state.runs().values().forEach(run -> digest.update(RunCodec.encode(run)));
     } else {
       StateBytes.write(state, new CheckedOutputStream(OutputStream.nullOutputStream(), digest));

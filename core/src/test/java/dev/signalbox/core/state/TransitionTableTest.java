@@ -98,8 +98,8 @@ class TransitionTableTest {
                         (name, command) -> {
                           Story story = made.get();
                           Command told = command.apply(story);
-                          // Every entry advances the log index, so advance it before taking the
-                          // baseline.
+                          // Even a rejected command advances the state's log index. Advance it
+                          // beforehand, so that the two snapshots can be equal.
                           story.state.apply(story.index + 1, story.nowMs, register(2));
                           byte[] before = StateBytes.of(story.state);
                           if (!(story.apply(told) instanceof Decision.Accepted)) {

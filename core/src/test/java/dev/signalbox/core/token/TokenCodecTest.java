@@ -88,7 +88,8 @@ final class TokenCodecTest {
 
   @Test
   void aProgramsTokenIsSmallAndEvenTheLargestFits() {
-    // A SQL program is one attempt, so more statements only make the cursor's numbers larger.
+    // A SQL program runs as one attempt, however many statements it has. Its worst case is
+    // therefore a cursor with a single position and very large numbers.
     Cursor cursor =
         new Cursor(
             1_000,

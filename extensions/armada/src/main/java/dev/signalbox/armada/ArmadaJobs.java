@@ -114,10 +114,10 @@ public final class ArmadaJobs implements AutoCloseable {
 
   static ManagedChannel channel(String target, ChannelCredentials security) {
     return NettyChannelBuilder.forTarget(target, security)
-        // Handling a message takes only microseconds.
+        // Run callbacks on the I/O thread, because handling a message takes only microseconds.
         .directExecutor()
         .maxInboundMessageSize(MESSAGE_BYTES_MAX)
-        // Armada allows a ping every ten seconds.
+        // Armada allows at most one keep-alive ping every ten seconds, so stay well within that.
         .keepAliveTime(20, TimeUnit.SECONDS)
         .keepAliveTimeout(10, TimeUnit.SECONDS)
         .build();

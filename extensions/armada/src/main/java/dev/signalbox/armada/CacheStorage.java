@@ -92,7 +92,8 @@ final class CacheStorage implements AutoCloseable {
     try {
       file.read(cache);
     } catch (SQLException e) {
-      // Discard the partial load. Resuming from its cursors would permanently skip jobs.
+      // Discard what was loaded so far. A job set's event stream would resume after its saved
+      // position, so the jobs that failed to load would never be received again.
       List.copyOf(cache.sets()).forEach(cache::forget);
       file.beginAnew(e);
     }

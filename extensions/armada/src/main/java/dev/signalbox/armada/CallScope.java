@@ -67,8 +67,9 @@ record CallScope(List<String> queues, List<String> jobs) {
   }
 
   /**
-   * Removes from a response the jobs whose queue was not authorized. Armada may have learned of
-   * such a job after its queue was looked up.
+   * Hides from Armada's response all jobs that are not in {@code checked}, the jobs whose queue the
+   * caller may read. A job that Armada did not know during the permission check could otherwise
+   * appear in the response unchecked.
    */
   byte[] restrict(String method, byte[] response, Set<String> checked)
       throws InvalidProtocolBufferException {

@@ -215,7 +215,8 @@ final class EventStreams implements AutoCloseable {
 
     @Override
     public void onClose(Status status, Metadata trailers) {
-      // A stream that is not in the map was closed on purpose, and may have been replaced.
+      // Report a failure only if this is still the job set's current stream. Otherwise it was
+      // closed on purpose.
       if (streams.remove(set, this)) {
         failed(Problem.text(status));
       }
@@ -224,7 +225,7 @@ final class EventStreams implements AutoCloseable {
     void failed(String why) {
       long nowMs = clock.millis();
       failures.increment();
-      // An error from another server already has this prefix.
+      // Add the ENDED prefix only once: an error relayed by another server already has it.
       int endedAt = why.indexOf(ENDED);
       set.subscription().failed(nowMs, endedAt < 0 ? ENDED + why : why.substring(endedAt), chance());
       set.answer();

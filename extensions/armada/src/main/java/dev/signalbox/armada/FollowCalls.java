@@ -137,7 +137,8 @@ final class FollowCalls extends ArmadaMembersGrpc.ArmadaMembersImplBase {
       Collection<JobId> due;
       long asOfMs = set.subscription().knownMs();
       synchronized (set) {
-        // Under the lock, all changes up to this cursor are visible.
+        // Read the event cursor and the changed jobs under one lock, so that the page includes
+        // every change up to that cursor.
         cursor = set.cursor();
         due = begun ? changed : List.copyOf(set.jobs().keySet());
         changed = new HashSet<>();

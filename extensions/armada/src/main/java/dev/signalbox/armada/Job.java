@@ -104,7 +104,8 @@ record Job(
         state == JobState.PREEMPTED
             ? JobState.PREEMPTED
             : event.getCause() == Cause.Rejected ? JobState.REJECTED : JobState.FAILED;
-    // After a preemption, the preceding event has the more detailed reason.
+    // Prefer a reason that is already known. For a preempted job, the earlier preemption event has
+    // more detail than this failure event.
     return in(how, State.FAILED, reason.isEmpty() ? event.getReason() : reason);
   }
 
@@ -113,8 +114,8 @@ record Job(
   }
 
   /**
-   * Advances to this state, unless the job is further along. Its end may be known before its
-   * submission.
+   * Advances the job to {@code next}, unless it has ended or is in a later state. Updates can
+   * arrive out of order: the cache may learn of a job's end before its submission.
    */
   Job reached(JobState next) {
     return !ended() && STATE_ORDER.indexOf(next) > STATE_ORDER.indexOf(state)

@@ -19,7 +19,7 @@ import java.util.function.Consumer;
  * lookup runs at a time; the next poll retries any skipped jobs.
  */
 final class JobFinder implements Consumer<List<String>> {
-  /** Armada's limit per request. */
+  /** The most job ids that Armada accepts in one request. */
   static final int JOBS_MAX = 500;
 
   private static final long TIMEOUT_SECONDS = 10;
@@ -61,7 +61,7 @@ final class JobFinder implements Consumer<List<String>> {
           .values()
           .forEach(job -> found.accept(new JobSet.Key(job.getQueue(), job.getJobset())));
     } catch (StatusRuntimeException ignored) {
-      // The next poll asks again.
+      // Ignore the failure. The client's next status poll triggers another lookup.
     } finally {
       asking.set(false);
     }

@@ -72,7 +72,8 @@ final class JobQueries {
     Semaphore changes = new Semaphore(0);
     List<Watch> watches = asked.stream().flatMap(each -> each.watch(changes).stream()).toList();
     try {
-      // A job may have changed before the watchers were registered.
+      // Collect the changes again, because a job may have changed before the watchers were
+      // registered.
       page = new Page(asked, since);
       while (page.found.isEmpty() && System.nanoTime() < endNs && !closed) {
         long waitNs =

@@ -83,7 +83,10 @@ final class JobSet {
     return Optional.ofNullable(jobs.get(id)).filter(this::isVisible);
   }
 
-  /** A partly read history has outdated states, so only its ended jobs are visible. */
+  /**
+   * Whether clients may see the job. Until all of the set's past events are read, the state of a
+   * live job may be outdated, so only ended jobs are visible.
+   */
   private boolean isVisible(Job job) {
     return whole || job.ended();
   }
@@ -139,7 +142,7 @@ final class JobSet {
     CompletableFuture<Void> earlier = read;
     read = new CompletableFuture<>();
     subscription.parked(nowMs);
-    // No later stream would complete the old future.
+    // Release any queries that still wait on the replaced future. Nothing else would complete it.
     earlier.complete(null);
   }
 
@@ -151,7 +154,10 @@ final class JobSet {
     watchers.remove(watcher);
   }
 
-  /** Waits for a change in progress, so that every assigned version is visible. */
+  /**
+   * Blocks until a concurrent update of this set has finished. An update takes its version number
+   * before it stores the job, so a reader could otherwise miss that version.
+   */
   synchronized void awaitChange() {
     // Acquiring the lock is enough, because writers hold it.
   }

@@ -170,7 +170,8 @@ final class JobsApi {
         learn(new JobSet.Key(set.getQueue(), set.getJobSetId()));
       }
     } catch (InvalidProtocolBufferException e) {
-      // Skip caching. The client and Armada may still understand the message.
+      // The message cannot be parsed here, so nothing is cached from it. The call is still relayed,
+      // because the client and Armada may understand it.
     }
   }
 

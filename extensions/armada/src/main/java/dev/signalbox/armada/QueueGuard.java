@@ -124,7 +124,8 @@ final class QueueGuard extends ServerCall.Listener<byte[]> {
         try {
           super.sendMessage(scope.restrict(method, response, checked));
         } catch (InvalidProtocolBufferException e) {
-          // This cancels the call to Armada, which then ends the client's call.
+          // An unparsable response cannot be filtered, so it must not be sent. Throwing cancels the
+          // call to Armada, which then ends the client's call.
           throw new UncheckedIOException(e);
         }
       }

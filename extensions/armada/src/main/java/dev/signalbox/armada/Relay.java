@@ -49,7 +49,8 @@ final class Relay extends ServerCall.Listener<byte[]> {
       }
     }
     begun().sendMessage(message);
-    // No Armada method takes more than one request, so messages cannot accumulate.
+    // Ask for the next message without flow control. No Armada method takes more than one request,
+    // so messages cannot pile up in memory.
     caller.request(1);
   }
 

@@ -112,7 +112,8 @@ final class StateFile implements AutoCloseable {
   private static Connection connect(Path file) throws SQLException {
     SQLiteConfig config = new SQLiteConfig();
     config.setJournalMode(SQLiteConfig.JournalMode.WAL);
-    // A power loss may drop the last transactions. Armada then resends their events.
+    // NORMAL is enough for a cache. A power loss may drop the last transactions, but their events
+    // are then read from Armada again.
     config.setSynchronous(SQLiteConfig.SynchronousMode.NORMAL);
     config.setBusyTimeout(2_000);
     // Use a URI, because the driver would split a plain path at a question mark.

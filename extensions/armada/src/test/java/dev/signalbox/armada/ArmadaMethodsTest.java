@@ -81,10 +81,10 @@ final class ArmadaMethodsTest {
   @Test
   void submittedJobIsCachedBeforeAnyQuery() throws Exception {
     fixture.end();
-    // A slow machine may take its time to open the stream.
+    // Restart with long timeouts, because a slow machine may need a while to open the event stream.
     fixture.begin(new Subscription.Timeouts(600_000, 60_000, 20, 200, 60_000, 60_000));
     String job = submit();
-    // This query returns once the job set has caught up.
+    // This query blocks until the cache has read all of the job set's past events.
     assertThat(fixture.state(Q, SET, job)).isEqualTo(State.SUBMITTED);
     assertThat(state(job)).isIn(JobState.SUBMITTED, JobState.QUEUED);
     fixture.armada.say(Q, SET, Events.running(job));

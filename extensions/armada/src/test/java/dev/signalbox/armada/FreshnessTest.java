@@ -110,7 +110,8 @@ final class FreshnessTest {
     CompletableFuture<JobServiceResponse> old =
         CompletableFuture.supplyAsync(() -> fixture.ask(Q, SET, job));
     Fixture.until(() -> fixture.armada.cursors().size() == 1);
-    // These queries are forwarded to Armada.
+    // The cache has read only the outdated RUNNING event, so it must forward these queries to
+    // Armada.
     for (int i = 0; i < 100; i++) {
       assertThat(state()).isEqualTo(JobState.SUCCEEDED);
     }

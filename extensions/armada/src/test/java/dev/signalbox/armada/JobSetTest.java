@@ -21,7 +21,10 @@ final class JobSetTest {
     set.applyFromPeer(ID, new Job(state, coarse, seconds, 0, "", 0), 0);
   }
 
-  /** Armada's scheduler and executor stamp their events with different clocks. */
+  /**
+   * Armada's scheduler and executor stamp events with different clocks, so a later update can have
+   * an earlier timestamp. The order of arrival must decide.
+   */
   @Test
   void laterPeerUpdateWinsRegardlessOfTimestamp() {
     applyFromPeer(JobState.RUNNING, State.RUNNING, 100);

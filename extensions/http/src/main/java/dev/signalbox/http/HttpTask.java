@@ -87,7 +87,7 @@ public final class HttpTask implements TaskType {
     HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(url.toString()))
         .method(method.toUpperCase(Locale.ROOT), body.map(BodyPublishers::ofString).orElseGet(BodyPublishers::noBody));
     for (Map.Entry<String, String> header : context.map(HEADERS).entrySet()) {
-      // A secret from a file often ends with a line break.
+      // Strip the value, because a secret that was read from a file often ends with a line break.
       String value = header.getValue().strip();
       if (!value.matches("[\\t -~]*")) {
         throw new IOException("the header " + header.getKey() + " has a line break or a character outside ASCII");
@@ -123,12 +123,16 @@ public final class HttpTask implements TaskType {
         return target;
       }
     } catch (URISyntaxException ignored) {
-      // The exception's message would quote the location, which may be a signed URL.
+      // Use the generic error below. This exception's message quotes the redirect location, which
+      // may be a signed URL.
     }
     throw new IOException("a redirect has an invalid target, or one without TLS");
   }
 
-  /** The file appears only when it is complete. */
+  /**
+   * Saves the response body and returns its size. It is written to a temporary file and then
+   * renamed, so that {@code file} never has partial content.
+   */
   private static long save(InputStream body, Path file) throws IOException {
     Path part = Files.createDirectories(Objects.requireNonNull(file.getParent())).resolve("." + UUID.randomUUID() + ".part");
     // Cleans up if the process is terminated by a timeout or a cancellation.

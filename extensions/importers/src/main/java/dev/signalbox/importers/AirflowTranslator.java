@@ -27,7 +27,10 @@ record AirflowTranslator(ProcessContext context, String python) {
   private static final int ERROR_LINES_MAX = 40;
   private static final String PACKAGE_FILE = "/signalbox_airflow/__init__.py";
 
-  /** Puts the first argument on the module path, in place of the working directory. */
+  /**
+   * Python code that runs the importer module. It adds its command-line argument, the bundled
+   * package's location, to {@code sys.path}, and removes the working directory from it.
+   */
   private static final String START =
       "import runpy, sys; sys.path[:] = [sys.argv.pop()] + list(filter(None, sys.path)); runpy.run_module('%s', run_name='__main__')"
           .formatted(MODULE);

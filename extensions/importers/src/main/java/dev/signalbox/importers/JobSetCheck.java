@@ -64,7 +64,8 @@ final class JobSetCheck {
                 named.add(name);
                 return name;
               });
-      // Take the first name that is a job: a cycle's message also names datasets.
+      // Blame the first job that the problem's message names. Skip other names, because the message
+      // for a dependency cycle also names datasets.
       Optional<RegisteredJob> first =
           named.stream().map(rest::get).flatMap(Optional::stream).findFirst();
       if (problem.isEmpty() || first.isEmpty()) {

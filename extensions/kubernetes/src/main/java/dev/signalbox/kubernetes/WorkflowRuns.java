@@ -62,8 +62,8 @@ record WorkflowRuns(CompletableFuture<ServerPort> server, DataSources sources) i
       if (Engines.isInWorkflow(run.taskSpec(task)) && !run.task(task).attempts().isEmpty()) {
         found.add(name);
       } else {
-        // The task is not in the workflow: it ran elsewhere, was skipped, or only groups other
-        // tasks.
+        // This dependency has no workflow step: it ran elsewhere, was skipped, or only groups other
+        // tasks. Look at its own dependencies instead.
         needs.addAll(run.taskSpec(task).needs());
       }
     }

@@ -158,7 +158,7 @@ public final class Crontab {
       } else if (variable.matches()) {
         variable(variable.group(1), unquoted(variable.group(2)), notes);
       } else {
-        // In cronie a leading dash only turns off the syslog message.
+        // Drop a leading dash, which in cronie only turns off the line's syslog message.
         CrontabEntry entry = CrontabEntry.parse(line.replaceFirst("^-", ""), format);
         job(number, entry, variables.getOrDefault("CRON_TZ", ""), notes);
       }
@@ -181,7 +181,10 @@ public final class Crontab {
     }
   }
 
-  /** Offsets are rejected: to cron UTC+3 is three hours west, and here it would be east. */
+  /**
+   * Accepts only named time zones. Offsets are rejected because their sign differs: cron reads
+   * UTC+3 as three hours west of UTC (POSIX style), and Signalbox as three hours east.
+   */
   private static void checkZone(String zone) {
     if (!ZoneId.getAvailableZoneIds().contains(zone)) {
       throw new IllegalArgumentException(
@@ -254,7 +257,8 @@ public final class Crontab {
       schedule.put("cron", rule(entry, notes));
     }
     schedule.put("timezone", zone);
-    // Across a clock change, cron adjusts only jobs whose minute and hour are both fixed.
+    // At a daylight saving change, Vixie cron compensates only for jobs with a fixed minute and
+    // hour. Other cron rules just follow the local clock, which "dst: exact" reproduces.
     boolean followsClock =
         entry.isVixie()
             ? fields.stream().limit(2).anyMatch(field -> field.startsWith("*"))

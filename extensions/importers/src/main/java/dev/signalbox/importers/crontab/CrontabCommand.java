@@ -28,7 +28,7 @@ final class CrontabCommand {
    * @throws IllegalArgumentException if the command has no equivalent; the message says why
    */
   static String unescape(String written, List<String> warnings) {
-    // cronie's -n only decides when mail is sent.
+    // Drop cronie's option -n, which only decides when the output is mailed.
     String text = written.replaceFirst("^-n\\s+", "");
     if (text.startsWith("-")) {
       throw new IllegalArgumentException("the command starts with an unknown cron option");

@@ -18,7 +18,10 @@ final class OptimusParents {
   /** In these maps a key of the child wins even if its value is empty. */
   private static final Set<String> TEXT_MAPS = Set.of("config", "labels");
 
-  /** For Optimus, false and zero mean that a field is not set. */
+  /**
+   * The boolean fields. Optimus treats false in these, and zero in {@link #NUMBERS}, as not set, so
+   * the parent's value is inherited.
+   */
   private static final Set<String> FLAGS =
       Set.of("depends_on_past", "catch_up", "exponential_backoff");
 
@@ -103,7 +106,8 @@ final class OptimusParents {
   private static List<YamlNode> items(List<YamlNode> child, List<YamlNode> parent) {
     List<YamlNode> all = new ArrayList<>(child);
     for (YamlNode item : parent) {
-      // Plain items, such as channels, have no name and are added.
+      // Merge a parent's item into the child's item of the same name. Items without a name, such as
+      // the strings in a list of alert channels, are always appended.
       int same =
           name(item).isEmpty()
               ? -1

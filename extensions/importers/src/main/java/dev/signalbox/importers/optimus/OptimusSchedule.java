@@ -218,7 +218,10 @@ final class OptimusSchedule {
     }
   }
 
-  /** {@code slack://#data} is the channel {@code slack-data}. */
+  /**
+   * Converts an Optimus alert target to a channel name: {@code slack://#data} to {@code
+   * slack-data}.
+   */
   private static String channel(String text) {
     return text.replaceAll("[^A-Za-z0-9_.]+", "-").replaceAll("^-|-$", "");
   }

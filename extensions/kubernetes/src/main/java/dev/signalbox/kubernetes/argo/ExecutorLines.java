@@ -32,7 +32,8 @@ final class ExecutorLines extends LineSink {
     Matcher logged = LOGGED.matcher(text);
     if (text.contains("argo") && logged.find()) {
       if (logged.start() > 0) {
-        // The program's last line on stderr had no trailing newline.
+        // The executor's line was appended to program output that lacked a trailing newline. Keep
+        // the program's part, as a line of its own.
         line[logged.start()] = '\n';
         next.write(StreamKind.STDOUT, line, 0, logged.start() + 1);
       }

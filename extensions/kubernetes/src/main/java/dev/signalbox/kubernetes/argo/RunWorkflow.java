@@ -29,7 +29,7 @@ record RunWorkflow(Workflow resource) {
   private static final String END = "end-of-run";
   private static final Duration KEPT = Duration.ofDays(1);
 
-  /** Ten years, since a timeout cannot be unset. */
+  /** Ten years. Overrides the Argo controller's default timeout, which a workflow cannot unset. */
   private static final String NO_TIMEOUT = "87600h";
 
   /** The label with the run's final state. Argo's tools do not change it. */

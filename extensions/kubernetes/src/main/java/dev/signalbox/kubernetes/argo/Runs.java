@@ -30,7 +30,10 @@ public interface Runs {
   /** Whether the run was cancelled or timed out, but has not ended yet. */
   boolean isStopping(RunId run);
 
-  /** Whether the run has executed a step, and has not yet lost an attempt to workflow deletion. */
+  /**
+   * Whether the run's workflow is expected to exist: a step of the run has executed, and no attempt
+   * has yet reported that the workflow was deleted.
+   */
   boolean hasWorkflow(RunId run);
 
   /** Cancels the run and all its tasks, unless it has ended. */

@@ -30,7 +30,10 @@ import java.util.function.UnaryOperator;
 /** An attempt as steps in the workflow of its run. */
 record WorkflowSteps(Workflows workflows, Pods pods, Runs runs, AttemptKey key, String name)
     implements Workload {
-  /** Leaves room for the status: Argo compresses that in a workflow of more than 1 MiB. */
+  /**
+   * The size limit of a workflow's spec. It leaves room for the workflow's status below 1 MiB, the
+   * size at which Argo starts to compress the status.
+   */
   private static final int SPEC_CHARS_MAX = 640 * 1024;
 
   private static final Duration CONTROLLER_TIMEOUT = Duration.ofSeconds(30);
@@ -98,8 +101,8 @@ record WorkflowSteps(Workflows workflows, Pods pods, Runs runs, AttemptKey key, 
         || workflow.spec().toString().length() + chars > SPEC_CHARS_MAX) {
       return;
     }
-    // The steps are already allowed to start. These edges are for display, and accept any upstream
-    // result.
+    // Signalbox has already decided that these steps may start. Their dependencies on upstream
+    // steps only draw the graph in Argo's UI, so they accept any upstream result.
     List<String> edges = new ArrayList<>();
     List<StepTemplate> newestFirst = workflow.steps().reversed();
     for (String task : before) {
@@ -271,7 +274,10 @@ record WorkflowSteps(Workflows workflows, Pods pods, Runs runs, AttemptKey key, 
     pods.client().secrets().inNamespace(pods.namespace()).withName(name).delete();
   }
 
-  /** Returns the link to Argo's UI, only for the first attempts in the workflow. */
+  /**
+   * Returns the workflow's URL in Argo's UI. To avoid repeating it, only the first attempt of a
+   * task without upstream steps gets one.
+   */
   @Override
   public Optional<String> link() {
     return workflows

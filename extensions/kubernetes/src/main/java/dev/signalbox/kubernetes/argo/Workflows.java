@@ -45,7 +45,10 @@ public final class Workflows implements Workload.Kind {
   private static final int LOCKS = 64;
   private static final int INVALID = 422;
 
-  /** What the default CRDs of Argo 4 allow: 200 templates, two of which are not steps. */
+  /**
+   * The number of steps that a workflow can have without checking the installed CRD. Argo 4's
+   * default CRDs allow 200 templates, and the DAG and its end-of-run task take two.
+   */
   private static final int ALWAYS_ALLOWED_STEPS = 198;
 
 

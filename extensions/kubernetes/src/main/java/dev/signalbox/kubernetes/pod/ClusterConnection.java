@@ -116,7 +116,7 @@ final class ClusterConnection implements AutoCloseable {
     } catch (FileSystemException e) {
       return e.getFile() + " does not exist or is not readable";
     } catch (IOException | GeneralSecurityException | RuntimeException e) {
-      // The library's parsers throw many exception types.
+      // Catch broadly, because the Kubernetes client's parsers throw many exception types.
       return String.valueOf(e.getMessage());
     }
   }
@@ -124,7 +124,8 @@ final class ClusterConnection implements AutoCloseable {
   private KubernetesClient build(Kubeconfig kubeconfig, Credentials next)
       throws IOException, GeneralSecurityException {
     Config config = kubeconfig.client();
-    // The library honours Retry-After in these retries. Callers add their own retries.
+    // Allow the client library a few retries, because it honours Retry-After. Longer outages are
+    // handled by the callers' own retries.
     config.setRequestRetryBackoffLimit(CALL_RETRIES);
     if (!next.token().isEmpty()) {
       config.setOauthTokenProvider(this::token);

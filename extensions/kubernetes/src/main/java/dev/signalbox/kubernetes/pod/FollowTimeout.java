@@ -29,7 +29,8 @@ final class FollowTimeout implements Predicate<Duration> {
       return silence.compareTo(WHILE_RUNNING) > 0;
     }
     if (silence.compareTo(silenceBeforeEnd) < 0) {
-      // Data has arrived since the pod ended.
+      // The silence got shorter, so data has arrived since the pod ended. All of the current
+      // silence therefore counts.
       silenceBeforeEnd = Duration.ZERO;
     }
     return silence.minus(silenceBeforeEnd).compareTo(AFTER_END) > 0;

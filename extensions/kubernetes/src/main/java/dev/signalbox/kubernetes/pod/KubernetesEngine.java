@@ -59,7 +59,10 @@ public final class KubernetesEngine implements Engine {
       SqlContainers sql,
       Predicate<RunId> runHasEnded) {}
 
-  /** By default, a kubelet rotates a log at 10 MiB. */
+  /**
+   * How much a SQL task may write to its pod's log. It is well below 10 MiB, at which a kubelet by
+   * default rotates the log, and unread results would be lost.
+   */
   private static final int SQL_LOG_BYTES_MAX = 4 * 1024 * 1024;
 
   private static final long LEFTOVERS_ROUND_MS = TimeUnit.MINUTES.toMillis(5);
@@ -119,7 +122,8 @@ public final class KubernetesEngine implements Engine {
               .addToContainers()
               .endSpec()
               .build();
-      // Kubernetes would ignore a misspelled nodeSelector, and run the pod anywhere.
+      // Reject unknown fields. Kubernetes would silently ignore a misspelled one, such as
+      // nodeSelector, and run the pod on any node.
       Set<String> unknown = new TreeSet<>(pod.getAdditionalProperties().keySet());
       unknown.addAll(pod.getSpec().getAdditionalProperties().keySet());
       pod.getSpec()
@@ -172,7 +176,8 @@ public final class KubernetesEngine implements Engine {
       return;
     }
     String name = pod(order.key());
-    // If this worker was declared lost, the new attempt may take over a pod that it still tracks.
+    // After this worker was declared lost, it may be given a new attempt for a pod that it still
+    // watches for an earlier attempt. End the earlier one, so that the pod has one watcher.
     attempts.forEach(
         (key, earlier) -> {
           if (key.number() < order.key().number() && earlier.name().equals(name)) {

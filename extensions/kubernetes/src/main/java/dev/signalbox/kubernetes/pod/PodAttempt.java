@@ -95,7 +95,8 @@ final class PodAttempt {
   }
 
   /**
-   * Returns the recovery file's name. It has the attempt number, because attempts can share a pod.
+   * Names the file from which a restarted worker resumes the attempt. It is the pod's name with
+   * this attempt's number, because a later attempt can take over an earlier one's pod.
    */
   static String noteName(AttemptKey key, String pod) {
     return pod.substring(0, pod.lastIndexOf('-') + 1) + key.number();
@@ -189,7 +190,8 @@ final class PodAttempt {
         if (rejected.isPresent() && ++rejections == REJECTIONS_MAX) {
           return rejected.get();
         }
-        // Closing the client also causes these exceptions.
+        // Report an outage and back off, unless the exception came from closing the client during
+        // shutdown.
         if (!thread.isClosed()) {
           reportedReason = "";
           thread.awaitEngine("Kubernetes", cause(e), e, backoff);
@@ -315,7 +317,8 @@ final class PodAttempt {
           output.explain(end.outcome().orElseGet(() -> Outcome.lost(PodState.REMOVED)));
       outcome = ValuesReader.orFailure(outcome, end.message().addTo(outcome, tools.secrets(key)));
       outcome = files.isPresent() ? files.get().addTo(outcome) : outcome;
-      // A pod that ended before its deletion keeps its own outcome.
+      // A requested stop (cancel or timeout) overrides the outcome only if deleting the pod is what
+      // ended it. A pod that had already finished keeps its own outcome.
       return end.deleted() ? unlessStopped(outcome) : outcome;
     } finally {
       files.ifPresent(PodFiles::close);
@@ -350,14 +353,15 @@ final class PodAttempt {
       if (now.phase() != Phase.WAITS) {
         return now;
       }
-      // The pod may have been created just after the stop.
+      // Repeat any stop request, because the pod may have been created just after it was handled.
       stopIfAsked();
       long nowNs = System.nanoTime();
       deadline.check(now, Duration.ofNanos(nowNs - sinceNs));
       if (!now.waits().isEmpty()) {
         waits(now.waits(), output);
       } else if ((nowNs - sinceNs) / 1_000_000 > WAITS_MS) {
-        // Not written to the output, which must not depend on the Kubernetes node's speed.
+        // Report the slow start only as the attempt's status. It is not written to the task's
+        // output, which must not depend on the Kubernetes node's speed.
         tools
             .listener()
             .waiting(

@@ -40,7 +40,10 @@ final class PodFiles implements AutoCloseable {
   private static final String AWAIT =
       "await() { until [ -e $1 ]; do sleep 0.1 2>/dev/null || sleep 1; done; }\n";
 
-  /** As process 1, the shell gets only the signals that it handles. */
+  /**
+   * The start of the wrapper script: waits until the files have been copied into the pod, and
+   * enters the working directory. It traps TERM, because process 1 ignores unhandled signals.
+   */
   private static final String BEFORE =
       AWAIT
           + """

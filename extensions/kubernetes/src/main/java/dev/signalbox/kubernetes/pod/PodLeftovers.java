@@ -101,7 +101,8 @@ final class PodLeftovers implements AutoCloseable {
         String name = pod.getMetadata().getName();
         boolean own =
             owner.worker().equals(pod.getMetadata().getLabels().get(PodSpecs.WORKER_LABEL));
-        // A workflow's pods are deleted with the workflow.
+        // Skip pods that an attempt still uses, and pods of Argo workflows, which are deleted with
+        // their workflow.
         if (wanted.test(name) || !PodSpecs.workload(pod).equals(name)) {
           continue;
         }

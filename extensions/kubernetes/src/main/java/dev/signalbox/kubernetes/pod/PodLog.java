@@ -27,7 +27,7 @@ final class PodLog {
    */
   private static final Duration FILE_SPAN_MIN = Duration.ofSeconds(5);
 
-  /** The kubelet does not rotate smaller logs. */
+  /** The kubelet does not rotate a log below this size, so no lines can be lost before it. */
   private static final long FILE_BYTES_MIN = 1024 * 1024;
 
   /**
@@ -144,7 +144,8 @@ final class PodLog {
     if (!before.isEmpty()) {
       throw new IOException(before.toString().strip());
     }
-    // The last line read is always resent, unless its file was rotated away.
+    // A repeated read overlaps the previous one. If the last line of that read did not come again,
+    // its file was rotated away, and later lines may have been lost with it.
     gap |= known.isGone() && bytesRead > FILE_BYTES_MIN;
   }
 
@@ -160,7 +161,8 @@ final class PodLog {
       throw new IOException(at, e);
     }
     Instant written = Instant.parse(at);
-    // A lagging reader jumps to the newest log file, and skips any files in between.
+    // If a reader falls behind, the kubelet jumps to the newest log file and skips those in
+    // between. So suspect lost lines if this reader was lagging and the timestamps jump.
     gap |=
         bytesRead > FILE_BYTES_MIN
             && lag.compareTo(FILE_SPAN_MIN) > 0

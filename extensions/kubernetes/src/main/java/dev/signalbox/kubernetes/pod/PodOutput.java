@@ -44,12 +44,16 @@ final class PodOutput implements AutoCloseable {
   private PodLog log;
 
   /**
-   * Whether the pod's SQL program may still wait for its result file to be deleted. Starts as true,
+   * Whether the pod's SQL process may still be waiting to exit. It writes results that do not fit
+   * into the log to a file, and exits once this worker has deleted that file. Starts as true,
    * because a restarted worker cannot know.
    */
   private boolean mayWait = true;
 
-  /** Shared by all reads, because a line may be split between two of them. */
+  /**
+   * Receives the log of a non-SQL task. All reads share this sink, because a line may be split
+   * between two of them.
+   */
   private final LogSink commandLines;
 
   PodOutput(PodAttempt.Tools tools, AttemptKey key, Workload workload, PodNote note)
@@ -86,7 +90,8 @@ final class PodOutput implements AutoCloseable {
   /** Writes a Signalbox status line to the attempt's stderr. */
   void say(String what) throws InterruptedException {
     if (note.get().progress().offset() >= 0) {
-      // Write nothing: when the SQL log is reread, the line would count as the program's output.
+      // Copying of a SQL task's log has begun, so write nothing. A reread of that log skips as much
+      // as the output file already has, and would count this line as the program's output.
       return;
     }
     byte[] line = ("signalbox: " + what + "\n").getBytes(StandardCharsets.UTF_8);
@@ -123,7 +128,8 @@ final class PodOutput implements AutoCloseable {
         }
         LOG.debug("attempt={} action=read cause=\"{}\"", key, e.toString());
         if (followed && now.deleted()) {
-          // The log is deleted with the pod, and was already followed to its end.
+          // The read failed because the log was deleted with the pod. An earlier read already
+          // followed it to its end, so nothing is lost.
           break;
         }
         if (now.isOver() && isForGood(pod, ++tries)) {
@@ -251,7 +257,8 @@ final class PodOutput implements AutoCloseable {
           ? outcome.because(writer.lastError())
           : SqlLog.checked(outcome, note.get().progress().whole());
     }
-    // Repeat the gap notice in the outcome, because the output limit may have dropped it.
+    // Repeat the warning about lines lost to log rotation in the outcome's message, because the
+    // output size limit may have cut it from the task's output.
     return log.hasGap() && outcome.message().isEmpty() ? outcome.because(GAP) : outcome;
   }
 

@@ -17,7 +17,8 @@ final class PodResources {
   private PodResources() {}
 
   static void addTo(ContainerBuilder main, TaskSpec task) {
-    // Only the kubelet can limit the processes of a pod.
+    // Drop the task's limit on the number of processes. A pod spec cannot express it; only the
+    // kubelet's configuration can.
     Resources asked = task.get(TaskOption.RESOURCES).with(Resources.PROCESSES, 0);
     Resources all =
         asked

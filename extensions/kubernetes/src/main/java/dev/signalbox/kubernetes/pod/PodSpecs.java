@@ -197,7 +197,8 @@ public record PodSpecs(
 
   private void workdir(ContainerBuilder main, List<Volume> volumes) {
     if (workspace.isPresent()) {
-      // Leave workingDir to the wrapper script: the container runtime would create it for root.
+      // Mount the workspace, but do not set workingDir: the container runtime would create that
+      // directory owned by root. The wrapper script of PodFiles enters it instead.
       main.addToVolumeMounts(
           new VolumeMountBuilder()
               .withName(WORKSPACE)
@@ -234,7 +235,7 @@ public record PodSpecs(
     try {
       return template.get();
     } catch (RuntimeException e) {
-      // The library's parsers throw many exception types.
+      // Catch broadly, because the Kubernetes client's parsers throw many exception types.
       String named = order.task().get(TaskOption.POD_TEMPLATE);
       String key = named.isEmpty() ? "kubernetes.pod" : "kubernetes.pod-templates." + named;
       throw new CannotRunException(
@@ -319,7 +320,10 @@ public record PodSpecs(
     return files;
   }
 
-  /** Returns a file's key in the Secret. Tokens have fixed keys, so any worker can renew them. */
+  /**
+   * Returns the key under which the Kubernetes Secret stores a file. Most keys are numbered. An
+   * identity token's key is derived from its variable, so that any worker can find and renew it.
+   */
   private String fileKey(String path, int index) {
     return order.task().get(TaskOption.IDENTITY).tokens().keySet().stream()
         .filter(variable -> path.equals(ASSETS + "/" + AttemptOrder.secretPath(variable)))
@@ -388,7 +392,8 @@ public record PodSpecs(
     }
     all.values().removeIf(value -> !isInSecret(value));
     if (Engines.isInWorkflow(order.task())) {
-      // Every step depends on the Secret, so Argo cannot rerun one after the Secret is deleted.
+      // Put at least one variable into the Secret, so that every workflow step needs it to start.
+      // Once the attempt's Secret is deleted, Argo then cannot rerun the step.
       all.put("SIGNALBOX_WORKLOAD", name);
     }
     return all;

@@ -221,7 +221,8 @@ record PodState(
     if (why.equals("OOMKilled")) {
       return OutOfMemory.of(code, PodResources.memoryBytes(pod));
     }
-    // In a workflow it is Argo's executor that looks for the program.
+    // In an Argo workflow, Argo's executor starts the program. A missing program then shows up only
+    // in the executor's message, not as the container's termination reason.
     boolean notFound =
         code != 0 && text(ended.getMessage()).matches("(?s)failed to (find name|start command).*");
     return notFound || NO_PROGRAM.contains(why)

@@ -85,7 +85,7 @@ public final class Pods implements AutoCloseable {
   }
 
   private void beginWatch(KubernetesClient made) {
-    // The watch of a previous client may have missed a deletion.
+    // Clear the cache: the watch of a previous client may have missed a pod's deletion.
     watched.clear();
     SharedIndexInformer<Pod> watch =
         made.pods()
@@ -94,7 +94,7 @@ public final class Pods implements AutoCloseable {
             .runnableInformer(0)
             .exceptionHandler((begun, problem) -> !closed && !made.getHttpClient().isClosed())
             .addEventHandler(new Changes());
-    // The watch starts as soon as the API server responds.
+    // Do not wait for the result. The watch starts as soon as the API server responds.
     var _ = watch.start();
   }
 
@@ -193,8 +193,8 @@ public final class Pods implements AutoCloseable {
     try {
       return pods().resource(pod).create();
     } catch (KubernetesClientException e) {
-      // Kubernetes checks quotas before name conflicts, and this same pod may have used up the
-      // quota.
+      // FORBIDDEN can also mean that the pod already exists: Kubernetes checks quotas before name
+      // conflicts, and the existing pod may have used up the quota. So look it up in both cases.
       if (e.getCode() != CONFLICT && e.getCode() != FORBIDDEN) {
         throw e;
       }
@@ -215,7 +215,8 @@ public final class Pods implements AutoCloseable {
       if (isRetryable(e) && !lacksRight(e) && e.getCode() != CONFLICT) {
         throw e;
       }
-      // Ignore other policies, which may accept the pod once a controller creates it.
+      // Only a Pod Security violation counts. Other admission policies may reject this dry run, and
+      // still accept the pod when Argo's controller creates it.
       return PodSecurity.isViolation(e);
     }
   }
@@ -236,7 +237,8 @@ public final class Pods implements AutoCloseable {
   /** Changes one value in the Secret of an attempt's pods. */
   void updateSecret(AttemptKey attempt, String name, String key, byte[] value) {
     var data = Map.of("data", Map.of(key, Base64.getEncoder().encodeToString(value)));
-    // With only a name, the library would first read the Secret, which the account may not do.
+    // Patch through a stub object. With withName(), the client library would first read the Secret,
+    // which the worker's Kubernetes role does not permit.
     Secret named = new SecretBuilder().withNewMetadata().withName(name).endMetadata().build();
     client()
         .secrets()
@@ -277,7 +279,8 @@ public final class Pods implements AutoCloseable {
 
   /** Requests the pod's deletion. The watch reports when it is gone. */
   void delete(String name, long graceSeconds) {
-    // With 0 the API server would forget the pod at once, while its processes still live.
+    // Use a grace period of at least one second. With 0, the API server would remove the pod object
+    // at once, while its processes may still run.
     long seconds = Math.max(1, graceSeconds);
     pods().withName(name).withGracePeriod(seconds).delete();
   }

@@ -8,7 +8,10 @@ import java.time.Duration;
 final class StartDeadline {
   private static final Duration ERROR_MAX = Duration.ofMinutes(1);
 
-  /** The kubelet's back-off grows to five minutes. */
+  /**
+   * How long to tolerate transient image pull errors. It allows several pulls, since the kubelet's
+   * delay between them grows to five minutes.
+   */
   private static final Duration TRANSIENT_PULL_ERROR_MAX = Duration.ofMinutes(15);
 
   private Duration lastWithoutError = Duration.ZERO;

@@ -38,7 +38,8 @@ final class WatchedPod implements AutoCloseable {
   /** Waits up to a second for this phase or a later one, and returns the current state. */
   PodState await(Phase phase) throws InterruptedException {
     if (!state().isOver()) {
-      // The watch may have fired before this listener was added, or may not have started yet.
+      // Look up the current state first: the watch may have reported it before this listener was
+      // added, or may not have started yet.
       know(pods.watched(name).orElseGet(() -> pods.state(name)));
     }
     long endNs = System.nanoTime() + WAIT_MS * 1_000_000;

@@ -128,7 +128,8 @@ abstract class ArgoEngineContract extends ProgramContract implements Runs {
   @Test
   void renewsIdentityToken() throws Exception {
     assertThatItsTokenIsRenewed();
-    // The annotation triggers the kubelet's refresh. Without it, the test would pass by chance.
+    // Check for the annotation that makes the kubelet refresh the token file at once. Without this
+    // check, a periodic refresh could make the test pass by chance.
     assertThat(argo.pods().list().getItems())
         .singleElement()
         .satisfies(

@@ -8,7 +8,10 @@ import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 
-/** The fake Argo controller has no executor, so its suites do not exercise this filter. */
+/**
+ * Tests the filter for the log lines of Argo's executor. The engine tests with the fake Argo
+ * controller do not cover it, because that has no executor.
+ */
 final class ExecutorLinesTest implements LogSink {
   private static final String EXITED =
       "time=\"2026-01-02T03:04:05.678Z\" level=info msg=\"sub-process exited\" argo=true\n";

@@ -69,7 +69,7 @@ final class StandInController implements ResourceEventHandler<HasMetadata>, Auto
         if (e.getCode() != Pods.CONFLICT && e.getCode() != Pods.NOT_FOUND) {
           throw e;
         }
-        // Another client changed or deleted the object since it was read.
+        // Another client changed or deleted the object since it was read, so reconcile again.
         changed.add(name);
       }
     }

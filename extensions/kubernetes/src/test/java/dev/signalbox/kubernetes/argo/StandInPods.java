@@ -50,7 +50,8 @@ final class StandInPods {
     pod.getMetadata().getLabels().put(WORKFLOW_LABEL, workflow.getMetadata().getName());
     pod.addOwnerReference(workflow).setBlockOwnerDeletion(true);
     pod.setSpec(Serialization.unmarshal(template.required("podSpecPatch").asText(), PodSpec.class));
-    // As under Argo's executor, the program is not PID 1, which would ignore SIGTERM.
+    // Share the process namespace, so that the program is not PID 1, which would ignore SIGTERM.
+    // Under real Argo, the executor is PID 1.
     pod.getSpec().setShareProcessNamespace(true);
     if (secretsExist(pod)) {
       namespace.pods().resource(pod).create();
@@ -58,8 +59,9 @@ final class StandInPods {
   }
 
   /**
-   * The engine creates a step's Secret just after the step. Argo's init container covers that gap.
-   * Without one, the kubelet could miss the Secret and back off for ten seconds.
+   * Whether the Secrets that the pod references exist. The engine creates a step's Secret just
+   * after the step. Real Argo's init container delays the start long enough, but this fake has
+   * none, so the kubelet could miss the Secret and back off for ten seconds.
    */
   private boolean secretsExist(Pod pod) {
     var secrets = namespace.client().secrets().inNamespace(namespace.name());

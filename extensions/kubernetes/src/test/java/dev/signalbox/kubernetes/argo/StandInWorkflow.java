@@ -116,7 +116,10 @@ final class StandInWorkflow {
     }
   }
 
-  /** One term of each inner list must hold. A term is TASK or TASK.RESULT. */
+  /**
+   * Parses a task's {@code depends} expression into an AND of ORs: one term of each inner list must
+   * hold. A term is TASK or TASK.RESULT.
+   */
   private static List<List<String>> depends(JsonNode task) {
     return Stream.of(task.path("depends").asText().replaceAll("[() ]", "").split("&&", -1))
         .filter(clause -> !clause.isEmpty())

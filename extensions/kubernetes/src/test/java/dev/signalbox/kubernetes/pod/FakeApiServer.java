@@ -46,7 +46,10 @@ public final class FakeApiServer implements AutoCloseable {
     return new KubernetesConfig(Optional.of(file), "jobs", Optional.empty());
   }
 
-  /** The cluster and the user are the contents of YAML flow mappings. */
+  /**
+   * Writes a kubeconfig. {@code cluster} and {@code user} are the fields of those entries, as
+   * comma-separated YAML without the braces.
+   */
   static Path kubeconfig(Path directory, String cluster, String user) throws IOException {
     return Files.writeString(
         directory.resolve("kubeconfig"),

@@ -32,7 +32,8 @@ public final class KubernetesCluster {
   private static final FutureTask<KubernetesCluster> SHARED =
       new FutureTask<>(KubernetesCluster::new);
 
-  // Short, because a socket's path is limited to 107 bytes.
+  // The cluster's directory. It holds Unix sockets, whose paths are limited to 107 bytes, so it
+  // must be short.
   private final Path root = Path.of("/tmp", "kc-" + ProcessHandle.current().pid());
   private final Set<String> imported = new HashSet<>();
   private final Process script;

@@ -102,7 +102,8 @@ public final class KMeans extends KMeansTrainer {
     ClusteringFactory factory = new ClusteringFactory();
     MutableDataset<ClusterID> points =
         new MutableDataset<>(new SimpleDataSourceProvenance("query", factory), factory);
-    // Tribuo orders features by name.
+    // Tribuo sorts features by name. Give the columns names that are already in that order, so that
+    // the centers' coordinates stay in column order.
     String[] names =
         IntStream.range(0, scaling.width())
             .mapToObj(Integer::toString)
@@ -133,7 +134,8 @@ public final class KMeans extends KMeansTrainer {
   }
 
   /**
-   * Tribuo stops when no row changes its cluster, so skipping this step ends the iteration early.
+   * Moves the centers, unless they have converged or training was cancelled. Leaving them in place
+   * ends training, because Tribuo stops when no row changes its cluster.
    */
   @Override
   protected void mStep(

@@ -10,7 +10,7 @@ import java.util.stream.DoubleStream;
 
 /** Draws an explanation as SVG. The viewer renders the text, so this process needs no fonts. */
 final class SummaryPlot {
-  /** Keeps a picture below 500 KB. */
+  /** The most dots in one plot, which keeps the SVG below 500 KB. */
   private static final int DOTS_MAX = 6_000;
 
   private static final int NAME_CHARS_MAX = 32;

@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.function.ToIntFunction;
 import java.util.zip.CRC32;
 
-/** Assigns a row to numbered categories. Models store these records, so their names are fixed. */
+/**
+ * Assigns a row to numbered categories. Saved models contain the implementations as JSON, so their
+ * type and field names must not change.
+ */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
 @JsonSubTypes({
   @JsonSubTypes.Type(value = Category.Vocabulary.class, name = "vocabulary"),

@@ -11,7 +11,10 @@ import java.util.Collections;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Adjacent columns of the feature matrix. Models store these records, so their names are fixed. */
+/**
+ * One input of a model, which fills adjacent columns of the feature matrix. Saved models contain
+ * the implementations as JSON, so their type and field names must not change.
+ */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
 @JsonSubTypes({
   @JsonSubTypes.Type(value = Feature.Numeric.class, name = "numeric"),

@@ -24,7 +24,7 @@ public final class FeatureDerivation {
   /** A text column with more values is probably an identifier, and needs a COLUMN clause. */
   private static final int AUTOMATIC_CATEGORIES_MAX = 1_000;
 
-  /** With fewer rows, distinct values do not suggest an identifier. */
+  /** The fewest rows at which a column of distinct values is taken for an identifier. */
   private static final int IDENTIFIER_ROWS_MIN = 20;
 
   /** Text such as $1,200, 15% or 31/12/2024. */
@@ -298,7 +298,8 @@ public final class FeatureDerivation {
     if (!boundaries.equals(boundaries.stream().distinct().sorted().toList())) {
       throw arguments.wrong(1, "a list of increasing numbers");
     }
-    // Bucket boundaries are absolute, so the numbers must not be shifted to another origin.
+    // Large numbers normally get an offset subtracted, to keep their precision as floats. Disable
+    // that here, because the user's bucket boundaries refer to the original values.
     Feature numbers =
         switch (arguments.get(0)) {
           case Name name ->

@@ -87,7 +87,8 @@ final class NumberDerivation {
   Optional<Feature> feature(boolean requested, boolean shifted) {
     Unit unit = unit();
     double share = share(unit);
-    // SQLite gives an expression the type of its first value, which may be a number among text.
+    // Trust a declared numeric type only if at least half of the sampled values are numbers. SQLite
+    // gives an expression the type of its first value, even if the others are text.
     boolean declared =
         requested
             || (column.declaredUnit().equals(Optional.of(unit))

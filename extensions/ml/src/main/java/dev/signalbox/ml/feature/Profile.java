@@ -65,8 +65,9 @@ final class Profile {
   /** The kind of quantity (such as a number or date) that the column's SQL type implies, if any. */
   Optional<Feature.Unit> declaredUnit() {
     TypeId type = rows.columns().get(position).logicalType().id();
-    // SQLite does not enforce a declared type, but it still says what the column means.
-    // Its driver also reports NUMERIC for a column without a type that starts with NULL.
+    // SQLite does not enforce column types, so they arrive as ANY. Use the declared type's name
+    // instead, except NUMERIC: the driver also reports that for an untyped column whose first value
+    // is NULL.
     if (type == TypeId.ANY && !typeName().equals("NUMERIC")) {
       type = ColumnType.parse(typeName()).id();
     }

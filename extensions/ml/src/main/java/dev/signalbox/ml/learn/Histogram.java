@@ -22,7 +22,8 @@ final class Histogram {
   }
 
   void addProbability(float probability, boolean positive, double weight) {
-    // Mirrored at one half, so that the bins are as fine near 1 as they are near 0.
+    // The bin key is the float's bit pattern, which is finest near 0. Above 0.5, derive the key
+    // from 1 - p, so that the bins are as fine near 1.
     float p = Math.clamp(probability, 0f, 1f);
     add(
         p <= 0.5f ? Float.floatToIntBits(p) : 2 * HALF_BITS - Float.floatToIntBits(1 - p),
