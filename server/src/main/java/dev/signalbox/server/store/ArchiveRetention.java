@@ -78,7 +78,8 @@ final class ArchiveRetention {
   }
 
   /**
-   * Deletes unused and superseded keys, but none while any server cannot confirm its references.
+   * Deletes the candidates that no server uses, and the superseded versions of blobs. Throws before
+   * deleting anything if a server cannot determine which objects it uses.
    */
   private void delete(List<String> candidates, List<String> superseded) throws IOException {
     List<String> unused = candidates.isEmpty() ? candidates : own.unused(candidates);

@@ -125,7 +125,8 @@ public final class Archiver {
     }
     problem = now;
     outage = nowOutage;
-    // Alert only if the failure lasts a whole worker lease, as for an unresponsive server.
+    // Alert only once the failure has lasted for the cluster's lease duration, the same delay as
+    // for the alert about an unresponsive server.
     boolean lasting = System.nanoTime() - failingSinceNs >= config.cluster().lease().toNanos();
     if ((now.isEmpty() || lasting) && replica.level().has(Feature.OBJECT_STORAGE)) {
       alert.report(!now.isEmpty(), now);
@@ -165,7 +166,8 @@ public final class Archiver {
       proposedId = UUID.randomUUID().toString();
     }
     new OwnDirectory(objects.bucket(), proposedId).create();
-    // The command is rejected if an earlier leader has already recorded a directory.
+    // Record the bucket directory in the replicated state. Ignore the result: the command is
+    // rejected if an earlier leader already recorded a directory, which is then used.
     var command = new ChangeSettings(List.of(), List.of(new ArchiveOwner(proposedId, false)));
     var _ = replica.commands().propose(command).toCompletableFuture().join();
   }
@@ -190,7 +192,8 @@ public final class Archiver {
   }
 
   /**
-   * Deletes expired objects. Backoff is capped at the usual interval, to delay no other deletion.
+   * Deletes expired objects from the bucket. The retry delay is at most the normal interval between
+   * passes, so that one object that cannot be deleted does not delay the others.
    */
   private void expire(OwnDirectory directory) throws IOException {
     long beforeMs = expiredBeforeMs;

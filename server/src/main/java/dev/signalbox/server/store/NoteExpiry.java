@@ -13,7 +13,10 @@ final class NoteExpiry {
 
   private NoteExpiry() {}
 
-  /** Deletes expired runs' notes. A missing unexpired run means damage, so its notes stay. */
+  /**
+   * Returns commands that delete the notes of expired runs. If a run is missing but too recent to
+   * have expired, the history is damaged, and the run's notes are kept.
+   */
   static List<Command> deletions(RunNotes notes, RunHistory history, long expiredBeforeMs) {
     if (!history.isComplete()) {
       return List.of();
@@ -26,7 +29,9 @@ final class NoteExpiry {
         .toList();
   }
 
-  /** The first check avoids decoding a retained run in every round. */
+  /**
+   * Whether the run still exists. Checks the id list first, which avoids decoding the whole run.
+   */
   private static boolean exists(RunId run, RunHistory history) {
     return history.ids(run.value() + 1, 1).contains(run) || history.find(run).isPresent();
   }

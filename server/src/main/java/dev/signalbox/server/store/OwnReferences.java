@@ -36,7 +36,7 @@ record OwnReferences(
   /** The blobs of the registered jobs and the live runs. */
   @FunctionalInterface
   interface LiveBlobs {
-    /** Returns false if the state may be stale. */
+    /** Passes each blob to the action. Returns false if this server's state may be stale. */
     boolean forEach(Consumer<Blob> action);
   }
 
@@ -94,7 +94,8 @@ record OwnReferences(
       Consumer<Blob> keep = blob -> stems.remove(ObjectKeys.stem(blob));
       long newest = history.ids(Long.MAX_VALUE, 1).stream().mapToLong(RunId::value).sum();
       forEachBlob(0, keep);
-      // Meanwhile, a retry may have taken over the blobs of a run that has expired.
+      // Scan the runs created during the first scan too: a new retry may reuse the blobs of a run
+      // that expired before that scan reached it.
       forEachBlob(newest, keep);
     }
     return stems;

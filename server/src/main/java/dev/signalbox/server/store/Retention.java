@@ -66,7 +66,7 @@ public final class Retention implements AutoCloseable {
         String[] words = text.strip().split(" ", 2);
         return new Seen(Long.parseLong(words[0]), Long.parseLong(words[1]));
       }
-      // The file was truncated by a power loss.
+      // The saved clock state is malformed, e.g. truncated by a power loss, so treat it as lost.
       return Seen.lost(nowMs);
     } catch (NoSuchFileException e) {
       return Seen.first(nowMs);

@@ -51,7 +51,10 @@ public final class Store {
   private final References references;
   private final Archiver archiver;
 
-  /** The archive and this server's own outputs are opened earlier, because the log needs them. */
+  /**
+   * Creates the storage layer. {@code archive} and {@code ownOutputs} are passed in already open,
+   * because the Raft log needs them before this object exists.
+   */
   public Store(
       ServerContext context, Cluster cluster, HistoryArchive archive, OutputStore ownOutputs)
       throws IOException {
@@ -197,7 +200,7 @@ public final class Store {
     }
     if (!more && replica.leads()) {
       for (Command deletion : NoteExpiry.deletions(replica.state().notes(), history, beforeMs)) {
-        // The next round repeats a command that was lost.
+        // Ignore the result: if the command is lost, the next retention pass sends it again.
         var _ = replica.commands().report(deletion);
       }
     }

@@ -30,15 +30,16 @@ public final class WebAddress {
     addName(names, host);
     if (configured.isPresent()) {
       addName(names, configured.get().host());
-      // Include the port, so that the origin is accepted when a proxy replaces the Host header.
+      // Also allow the public URL's host:port. Browsers send it in Origin, which no longer matches
+      // Host if a proxy rewrites that header.
       names.add(configured.get().authority());
     }
     this.hostNames = List.copyOf(names);
   }
 
   /**
-   * Skips IP addresses and localhost. They need no entry, and an entry would also allow their port
-   * 80 as an origin.
+   * Adds a host to the allowed names, unless it is an IP address or localhost. Those are always
+   * accepted in the Host header, and listing them would also trust pages from their port 80.
    */
   private static void addName(Set<String> names, String host) {
     if (!host.equals("localhost") && !host.contains(":") && !host.matches("[0-9.]+")) {
@@ -51,7 +52,7 @@ public final class WebAddress {
     Address grpc = config.listen().grpc();
     Address advertised = config.cluster().advertise().orElse(grpc);
     if (!http.isWildcard()) {
-      // The advertised host is for the gRPC interface, which may differ from the HTTP one.
+      // The advertised host names the gRPC interface, so use it only if HTTP listens there too.
       return http.host().equals(grpc.host()) && !advertised.isWildcard()
           ? advertised.host()
           : http.host();

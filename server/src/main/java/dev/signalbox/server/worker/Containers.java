@@ -57,7 +57,8 @@ Extensions.require(PodExtension.class).addToWorker(new PodExtension.Host(config,
     if (config.worker().kubernetes().isEmpty()) {
       return Suspensions.NONE;
     }
-    // Servers and workers adopt each other's pods, so pod names derive from their shared key.
+    // A server can take over a pod that a separate worker started, and vice versa. Both must use
+    // the same pod names, so derive the cluster id from the key that they share.
     String shared = MemberKey.ofWorkers(dataDir.key()).proof();
     String cluster = cluster(shared.getBytes(StandardCharsets.US_ASCII));
 return Extensions.require(PodExtension.class).addToServer(new PodExtension.Host(config, dataDir, cluster, worker, staging), sql, server, sources);

@@ -93,7 +93,8 @@ final class JobTestWorker implements WorkerPort {
 
   @Override
   public void begin(List<Held> held) {
-    // The server is new, so these attempts were assigned before its first lease and never started.
+    // A worker normally recovers these already assigned attempts. This test server is new, so none
+    // of them has started yet: start them as new attempts.
     worker.begin(List.of());
     held.forEach(this::start);
     Thread.ofPlatform().name("signalbox-test-end").daemon().start(this::exitAfterTest);

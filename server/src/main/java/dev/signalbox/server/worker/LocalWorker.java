@@ -62,7 +62,7 @@ public final class LocalWorker implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LocalWorker.class);
   private static final long FAKE_TICK_MS = 10;
 
-  /** A subdirectory of the worker's directory. */
+  /** The subdirectory of the worker's directory for attempts' credentials. */
   static final String CREDENTIALS = "credentials";
 
   private final CompletableFuture<ServerPort> server = new CompletableFuture<>();
@@ -166,14 +166,20 @@ public final class LocalWorker implements AutoCloseable {
         LocalWorker::compile);
   }
 
-  /** Renders on a separate thread, because the first template takes a second. */
+  /**
+   * Prepares a task's files, and renders their templates. Uses a separate thread, because rendering
+   * the first template takes a second.
+   */
   static CompletionStage<TaskFiles> compile(Run run, int task) {
     return CompletableFuture.supplyAsync(
         () -> RunAssets.of(run, task),
         work -> Thread.ofVirtual().name("assets-" + run.id()).start(work));
   }
 
-  /** Under systemd, replaces an inherited supervisor, so that tasks get new unit settings. */
+  /**
+   * Creates the handle to the task supervisor process. Under systemd, a supervisor left over from
+   * before a restart is replaced, so that new tasks get the unit's current settings.
+   */
   static Supervisors supervisors(Path directory) {
     Supervisors supervisors = Supervisors.of(directory, launcher("keeper"));
     return SystemdService.isActive() ? supervisors.replaceInherited() : supervisors;

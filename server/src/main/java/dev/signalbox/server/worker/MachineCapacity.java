@@ -31,8 +31,9 @@ public final class MachineCapacity {
   }
 
   /**
-   * The capacity of a server's own worker. The replicated state may use 5/12 of the heap, so one
-   * namespace's 4/5 share is a third. Snapshots, log entries and responses need the rest.
+   * The capacity of a server's own worker, with the size limit for the replicated state: 5/12 of
+   * the heap. One namespace may use 4/5 of that, which is a third of the heap. Snapshots, log
+   * entries and responses need the rest.
    */
   static Capacity ofServer(ServerConfig.WorkerConfig worker) {
     return of(worker).withStateBytes(Runtime.getRuntime().maxMemory() / 12 * 5);

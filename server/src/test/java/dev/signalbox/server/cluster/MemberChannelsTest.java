@@ -26,7 +26,7 @@ final class MemberChannelsTest {
     }
   }
 
-  /** Logs a stack trace for every rejected message. */
+  /** gRPC logs a stack trace here for every oversized message, so the test silences this logger. */
   private final Logger streamLog =
       Logger.getLogger("io.grpc.netty.shaded.io.grpc.netty.NettyServerStream");
 

@@ -30,7 +30,10 @@ final class ChainStage {
     this.files = files;
   }
 
-  /** Reads the stage, if there is one, and changes to the program's working directory. */
+  /**
+   * Reads from the environment which part of the split script this process runs, and changes to the
+   * script's working directory. Empty if the script was not split.
+   */
   static Optional<ChainStage> enter(Map<String, String> env, Workdir workdir)
       throws RejectedException {
     Optional<RunStage> stage = RunStage.in(env);

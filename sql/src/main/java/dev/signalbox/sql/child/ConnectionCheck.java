@@ -70,7 +70,7 @@ final class ConnectionCheck {
         | RuntimeException
         | LinkageError
         | ServiceConfigurationError e) {
-      // An operator's driver may throw anything.
+      // Catch this broadly, because a JDBC driver installed by an operator may throw anything.
       String message =
           e instanceof RejectedException ? String.valueOf(e.getMessage()) : e.toString();
       return log.secrets().mask(message).replaceAll("\\s+", " ");

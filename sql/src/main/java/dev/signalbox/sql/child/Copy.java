@@ -43,17 +43,18 @@ public interface Copy extends AutoCloseable {
   void check(Database database) throws RejectedException, InterruptedException;
 
   /**
-   * Runs the program's last statement, and may start to write its rows.
-   *
-   * @param withoutOutputs takes the task outputs out of its result
+   * Runs the program's last statement, and may start to write its rows to the target.
+   * @param withoutOutputs removes the {@code values.NAME} columns, which set task outputs and must
+   * not be copied
    */
   void read(Database database, Statement query, UnaryOperator<Rows> withoutOutputs)
       throws SQLException, IOException;
 
   /**
-   * Writes and commits. The source must be closed, because it may be the target too.
-   *
-   * @return the task outputs with the row count; those of an earlier attempt, if that has committed
+   * Writes the remaining rows to the target, and commits. Close the source database first, because
+   * it may also be the target.
+   * @return the task outputs, including the row count. If an earlier attempt of the task has
+   * already committed the copy, that attempt's outputs.
    */
   Map<String, String> finish(Map<String, String> outputs)
       throws RejectedException, InterruptedException;

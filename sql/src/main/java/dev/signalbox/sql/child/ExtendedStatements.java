@@ -26,7 +26,10 @@ import java.util.Objects;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** A script's validated SQL extensions, such as TO TRAIN. Plain SQL does not load {@code ml}. */
+/**
+ * The parsed and validated extended statements of a script, such as TO TRAIN. The module {@code
+ * ml}, which runs them, is not loaded for a script of plain SQL.
+ */
 final class ExtendedStatements {
   private static final String NOTHING_RAN = "No statement of the program was run.";
 
@@ -35,7 +38,10 @@ final class ExtendedStatements {
       Pattern.compile(
           "(?i)(use|set|grant|call|execute|begin|create\\s+(schema|database|namespace|catalog))\\b");
 
-  /** Keyed by the offset of the statement's body, because a session renumbers its statements. */
+  /**
+   * The parsed statements, by their offset in the script. Statement numbers would not work as keys,
+   * because an interactive session renumbers its statements.
+   */
   private final Map<Integer, ExtendedStatement> parsed = new HashMap<>();
 
   private @Nullable ExtendedSql extension;

@@ -51,7 +51,8 @@ final class FailureReport {
     }
     int offset = -1;
     if (failure.column() >= 0) {
-      // The statement may start in the middle of its first line.
+      // The database counts columns from the statement's start, which may be in the middle of a
+      // line of the script.
       offset = failure.column() + (failure.line() == 1 ? body.startOffset() : lineStart);
     }
 

@@ -81,8 +81,9 @@ public final class FrameOutput implements AutoCloseable {
   }
 
   /**
-   * Whether another column batch may be written. A result that fits the limit as rows must also fit
-   * as batches, so their overhead may use up to half of the space reserved for non-row frames.
+   * Whether more rows may be written as a column batch. Batches can be larger than the same data in
+   * row layout, which must not push a result over the output limit. So their extra bytes come out
+   * of the reserve for non-row output, and may use half of it.
    */
   synchronized boolean takesBatch() {
     return batchesAllowed

@@ -47,7 +47,10 @@ record ModelLocation(@Nullable Opener other, String run) {
     return Set.of(Datasource.DEFAULT, "duckdb").contains(Datasource.kind(source.url()));
   }
 
-  /** Connects for one statement, so that others can use a database file in between. */
+  /**
+   * Opens the database for models and results; null if that is the program's own. It is opened for
+   * one statement at a time, so that other tasks can use a database file in between.
+   */
   @Nullable Database open(boolean onlyReads) throws SQLException {
     try {
       return other == null ? null : other.open(onlyReads);

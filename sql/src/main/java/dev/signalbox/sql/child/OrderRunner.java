@@ -82,7 +82,8 @@ final class OrderRunner {
 
   /** Whether all statements appear to be read-only when parsed as DuckDB SQL. */
   boolean mayStartReadOnly() {
-    // Reopening the database for writing repeats the setup, which statement retries must not do.
+    // If a statement turns out to write, the database is reopened, which repeats the setup SQL.
+    // With statement retries the setup must not be repeated, so such a task starts writable.
     boolean mayReopen = order.statementRetry().count() == 0 || order.sql().setup().isEmpty();
     return mayReopen
         && split(Dialect.DUCKDB).statements().stream().allMatch(DuckDbStatements::looksLikeQuery);

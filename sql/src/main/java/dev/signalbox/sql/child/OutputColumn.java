@@ -143,7 +143,8 @@ final class OutputColumn {
     boolean json = list && items.stream().anyMatch(i -> i.contains(",") || hasLineBreak(i));
     String text = json ? JsonArray.of(items) : String.join(",", items);
     ValueType type = json ? ValueType.UNKNOWN : list ? listType(text) : scalarType(text);
-    // The type is stored as a separate output with a longer name, which must also be valid.
+    // The type is stored as a second output with a longer name. Omit the type if that name would
+    // not be a valid variable name.
     Map<String, String> lines = Values.NONE.with(name, new TypedValue(text, type)).encoded();
     Values all =
         Values.of(outputs)

@@ -26,8 +26,8 @@ final class SqlOutputs {
       List.of("signalbox_update", "signalbox_update:", "signalbox_event", "signalbox_event:");
 
   /**
-   * A data check's column list is omitted if the task outputs would exceed this size, which is safe
-   * for pods.
+   * A data check reports its table's columns as a task output only while all outputs stay within
+   * this many bytes, which even a task in a Kubernetes pod can return.
    */
   private static final int COLUMNS_BYTES_MAX = 2_500;
 
@@ -42,7 +42,8 @@ final class SqlOutputs {
   List<OutputColumn> columns(List<Column> columns, String statement) {
     List<OutputColumn> gathered = new ArrayList<>(0);
     for (int i = 0; i < columns.size(); i++) {
-      // Data checks use unquoted aliases for portability, so the database may change their case.
+      // Match in lower case: the queries generated for data checks use unquoted aliases for
+      // portability, and some databases change their case.
       String plain = columns.get(i).name().toLowerCase(Locale.ROOT);
       if (plain.startsWith(Check.COUNT_OUTPUT)) {
         gathered.add(new OutputColumn(i, plain, statement));
@@ -70,8 +71,8 @@ final class SqlOutputs {
   void put(List<OutputColumn> columns) {
     for (OutputColumn column : columns) {
       column.putInto(values);
-      // Dataset updates and events accumulate, even across a program's pods, so each gets a unique
-      // name.
+      // Outputs that announce a dataset update or an event must not overwrite earlier ones, even
+      // those from another pod of the same program. So give each a unique name.
       for (String name : ANNOUNCEMENTS) {
         String text = values.remove(name);
         if (text != null) {

@@ -65,8 +65,9 @@ final class LineageWalk {
   }
 
   /**
-   * Follows the chosen edges. A direction is 1 for downstream or -1 for upstream, and both advance
-   * together.
+   * Searches breadth-first from the start nodes, along the edges that {@code followed} accepts. A
+   * direction is 1 for downstream or -1 for upstream. If both are given, they advance together, one
+   * level at a time.
    */
   void from(List<Node> starts, List<Integer> directions, int depth, Predicate<Edge> followed) {
     record Visit(Node node, int direction) {}
@@ -93,7 +94,8 @@ final class LineageWalk {
       }
       level = next;
     }
-    // Adds direct edges from upstream to downstream nodes, which neither search has visited.
+    // An edge that leads from an upstream node straight to a downstream one bypasses the start, so
+    // neither the upstream nor the downstream search followed it. Add such edges now.
     for (Node node :
         distances.entrySet().stream()
             .filter(each -> directions.size() > 1 && each.getValue() < 0)

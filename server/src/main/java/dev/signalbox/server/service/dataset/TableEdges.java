@@ -67,7 +67,10 @@ final class TableEdges {
         .toList();
   }
 
-  /** A job's table-to-table edges. The job itself appears only at the start or end of a path. */
+  /**
+   * Returns a job's table-to-table edges, keyed by both of their ends. The job itself is a node
+   * only for outputs without a known input table, and for inputs that feed no table.
+   */
   private Map<Node, List<Edge>> ofJob(String job) {
     Set<String> outputs = new LinkedHashSet<>(outputsOf(job));
     Set<Edge> edges = new LinkedHashSet<>();

@@ -18,7 +18,10 @@ import java.util.stream.Stream;
 
 /** Predicts what a new backfill will wait for, and which other jobs it will start. */
 record BackfillOutlook(Caller caller, ReplicatedState replica) {
-  /** Locks the state once per scheduled time, so that a long backfill does not delay the log. */
+  /**
+   * Builds the prediction. It locks the replicated state separately for each scheduled time, so
+   * that a long backfill does not block the thread that applies the Raft log.
+   */
   Backfill of(RegisteredJob job, BackfillOrder order, List<BackfillOrder> downstream) {
     State state = replica.state();
     Predicate<String> visible = name -> Roles.sees(caller, name);

@@ -108,7 +108,8 @@ public record BackfillService(ReplicatedState replica, JobService jobs, RunHisto
           .build();
     }
     if (order.ticks().isEmpty()) {
-      // A repeated request finds no times left to run, so return the backfill that it started.
+      // There are no times to run. This may be a resent request whose first call already started
+      // them, so return the backfill with this request id if there is one.
       return replica
           .backfills()
           .ofRequest(order.requestId())
@@ -116,7 +117,8 @@ public record BackfillService(ReplicatedState replica, JobService jobs, RunHisto
           .orElseGet(() -> dev.signalbox.api.v1.Backfill.newBuilder().setJob(job.name()).build());
     }
     requireAllCanStart(order, more);
-    // Downstream backfills wait for upstream ones, so failing partway through is safe.
+    // The backfills start one by one, upstream jobs first. A failure partway through is safe,
+    // because downstream backfills wait for upstream ones.
     dev.signalbox.api.v1.Backfill.Builder begun = begin(caller, order, request).toBuilder();
     more.forEach(each -> begun.addDownstream(begin(caller, each, request)));
     return begun

@@ -124,7 +124,8 @@ public final class Documents {
     if (Roles.has(from.caller(), Role.EDITOR, good.spec().name())) {
       PolicyRules.requireSources(from.state(), from.rules().pinning().engines(), good.spec());
     }
-    // Write the namespace into the stored text, so that it can be reapplied from anywhere.
+    // Write the namespace into the stored job file, so that applying that text again names the same
+    // job, whatever the client's default namespace is.
     String text = NamespaceWriter.write(document.getText(), good.spec().name());
     JobSpec job = withTables(good.spec(), from);
     if (!job.equals(good.spec())) {
@@ -228,7 +229,10 @@ public final class Documents {
         && (document.getAssetsCount() == 0 || version.assets().equals(Assets.of(assets(document))));
   }
 
-  /** The separate files that a version's document refers to; empty if its assets are inline. */
+  /**
+   * The assets (job files) that must accompany the version's document. Empty if the document parses
+   * without them, because it embeds their content.
+   */
   static Map<String, ByteString> assetsBeside(JobVersion version) {
     Map<String, ByteString> files = new TreeMap<>();
     byte[] text = version.text().getBytes(StandardCharsets.UTF_8);

@@ -36,7 +36,10 @@ final class Downstream {
   private final JobRegistry jobs;
   private final Lineage lineage;
 
-  /** Datasets that tasks report at run time can form a cycle. */
+  /**
+   * The jobs already searched. Prevents endless recursion, because datasets that tasks report at
+   * run time can make jobs depend on each other in a cycle.
+   */
   private final Set<String> visited = new HashSet<>();
 
   private final FeatureLevel level;

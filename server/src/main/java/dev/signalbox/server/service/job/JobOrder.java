@@ -41,7 +41,10 @@ record JobOrder(Function<RegisteredJob, String> position, Comparator<String> dir
     return HexFormat.of().toHexDigits(timeMs);
   }
 
-  /** Encodes in hex, which sorts after the key separator "." and before "z" (no owner). */
+  /**
+   * Returns the sort key for an owner. It is hex-encoded, because hex digits sort after the key
+   * separator ".", and before the "z" that puts jobs without an owner last.
+   */
   private static String sortable(String owner) {
     return owner.isEmpty()
         ? "z"

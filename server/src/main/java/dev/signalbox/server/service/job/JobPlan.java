@@ -115,7 +115,10 @@ final class JobPlan {
     return source.isNone() || source.sync().equals(job.latest().source().sync());
   }
 
-  /** Plans the documents. {@code covered} says which other jobs the request may delete. */
+  /**
+   * Adds the job changes that the documents require to this plan. {@code covered} tests whether the
+   * request may delete a registered job that no document defines.
+   */
   private void add(
       List<JobDocument> documents, Submitter from, Role role, Predicate<RegisteredJob> covered) {
     read(documents, from);

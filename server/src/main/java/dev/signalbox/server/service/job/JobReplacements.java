@@ -12,9 +12,8 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Finds the registered jobs that new ones replace. A job and its former names share a namespace, so
- * this needs no further role.
- *
+ * Finds the registered jobs that new definitions replace by renaming them. A rename stays within
+ * one namespace, so the caller's role for the new name also covers the old one.
  * @param defined the names of all jobs in the applied files
  */
 record JobReplacements(JobRegistry now, Set<String> defined) {

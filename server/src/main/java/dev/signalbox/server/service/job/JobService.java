@@ -193,7 +193,10 @@ public record JobService(
         : decision;
   }
 
-  /** Drops the worker's name if the feature level cannot store it. Tasks stay pinned to it. */
+  /**
+   * Removes the worker's name from a job definition if the cluster's feature level is too old to
+   * store that field. The job's tasks remain pinned to the worker by their labels.
+   */
   private JobChange storable(JobChange change) {
     JobDefinition job = change.definition();
     return job == null || replica.levels().latest().has(Feature.FILES)
@@ -356,7 +359,10 @@ public record JobService(
             state -> new TriggerReasons(state, job, FullName.sameNamespace(job.name())).first());
   }
 
-  /** The schedule's delay. Reads the wall clock, as replicated time advances only with the log. */
+  /**
+   * Describes why the job's scheduled runs are delayed. Uses the wall clock too, because the
+   * replicated state's clock advances only when a log entry is applied.
+   */
   private Delay delay(RegisteredJob job) {
     long nowMs = System.currentTimeMillis();
     return replica.read(

@@ -75,7 +75,11 @@ final class LastRuns {
         : tick.timeMs();
   }
 
-  /** Adds a run, newest first. Skips the runs that {@code after} dependencies also ignore. */
+  /**
+   * Records a run unless a newer one covers the same time; call with the newest run first. Ignores
+   * ad hoc runs, partial runs, and runs whose data window was only implied, as {@code after}
+   * dependencies between jobs do.
+   */
   private void add(Run run) {
     Origin origin = run.submission().origin();
     if (origin.version() == 0 || origin.impliedWindow() || origin.scope() == Origin.Scope.PART) {

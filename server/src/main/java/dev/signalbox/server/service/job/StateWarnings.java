@@ -63,7 +63,8 @@ record StateWarnings(
   }
 
   /**
-   * Warns if runs would share a nested task's stored values. Clients check only top-level tasks.
+   * Warns if runs with different concurrency keys would share the stored state of a task in a
+   * nested job. The server must check this, because clients check only the job's own tasks.
    */
   private Optional<String> sharedInNestedJob(JobSpec job) {
     if (ValueNames.OF_SCHEDULE.containsAll(References.inText(job.limits().key()))) {

@@ -67,7 +67,8 @@ public record Submitter(Caller caller, SubmissionRules rules, BlobPermits permit
         job.withTasks(
             job.tasks().stream().map(task -> task.storableAt(state.levels().latest())).toList());
     JobSpec whole = rules.withChains(storable, valuesFor(job.name()));
-    // An ad hoc run shares the registered job's data, so it inherits that job's legacy behavior.
+    // An ad hoc run works on the same data as the registered job of its name. If that job keeps the
+    // behavior from before feature level 5, this run must keep it too.
     return state.jobs().get(job.name()).filter(RegisteredJob::predatesLevel5).isPresent()
         ? whole.with(TaskOption.PREDATES_LEVEL_5, true)
         : whole;

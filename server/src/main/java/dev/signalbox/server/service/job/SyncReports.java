@@ -51,8 +51,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Applies the job files that a git sync task has packed, before the task's end is reported. They
- * are as untrusted as a request from the namespace's editor (adr 32).
+ * Registers the job files that a git sync task has collected from a repository, before the task's
+ * end is recorded. The files are checked like a request from an editor of the namespace (adr 32).
  */
 public record SyncReports(JobService jobs, Consumer<AuditEntry.Builder> audit, Executor blocking) {
   private static final Logger LOG = LoggerFactory.getLogger(SyncReports.class);
@@ -60,7 +60,10 @@ public record SyncReports(JobService jobs, Consumer<AuditEntry.Builder> audit, E
   /** Limits the job names in the task's outputs, to fit {@link Outcome#VALUES_BYTES_MAX}. */
   private static final int NAMES_MAX = 12;
 
-  /** Applies a finished sync and returns the updated report. On failure, the worker resends it. */
+  /**
+   * If a worker reports that a git sync task succeeded, applies its job files and returns the
+   * report with the resulting outcome. If the returned stage fails, the worker resends the report.
+   */
   public CompletionStage<Command> applied(Command report) {
     if (report instanceof AttemptCommand.ReportEnded end
         && end.outcome().state() == AttemptState.SUCCEEDED
@@ -147,7 +150,11 @@ public record SyncReports(JobService jobs, Consumer<AuditEntry.Builder> audit, E
     return packed.with(outputs);
   }
 
-  /** Only an editor can register a job, whereas a runner can submit any task under any name. */
+  /**
+   * Throws unless the run belongs to the current version of a registered git sync job. Registering
+   * needs the editor role. Without this check, a user with only the runner role could change jobs
+   * by submitting a sync task under that name.
+   */
   private void requireRegistered(Run run) {
     Optional<RegisteredJob> job =
         jobs.replica()

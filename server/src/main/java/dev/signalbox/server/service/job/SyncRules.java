@@ -67,7 +67,8 @@ final class SyncRules {
   static void requireValid(JobSpec job) {
     TaskSpec task = job.tasks().getFirst();
     Optional<GitSync> sync = GitSync.of(job);
-    // A task with the STATE option never runs concurrently, which keeps commits in order.
+    // Require the STATE option: a task that has it never runs concurrently with itself, so the sync
+    // applies git commits in order.
     if (sync.isEmpty() || task.get(TaskOption.STATE).isEmpty()) {
       throw invalid(
           job.name() + " does not have the form of a sync; create it with: signalbox job sync");

@@ -123,7 +123,10 @@ public record TaskStateService(ReplicatedState replica, Proposals proposals) {
     return names;
   }
 
-  /** Stored values by task. Loop items, nested and keyed tasks appear only once they store any. */
+  /**
+   * Returns the values that the job's tasks store between runs, by task name. Loop items, tasks of
+   * nested jobs and tasks with a state key are listed only after they have stored a value.
+   */
   private NavigableMap<String, TaskStates.Stored> states(String job) {
     NavigableMap<String, TaskStates.Stored> all = new TreeMap<>();
     for (TaskSpec task : tasks(job)) {
@@ -180,7 +183,7 @@ public record TaskStateService(ReplicatedState replica, Proposals proposals) {
               declared(nested.name(), loop ? rest.substring(rest.indexOf('.') + 1) : rest, keyed));
         }
       } else if (task.fanOut().items().contains(rest)
-          || // A numeric suffix is more likely a loop index than a loop item's value.
+          || // If the loop's items are known only at run time, accept any suffix as an item, except a number, which is more likely a loop index.
           (!task.fanOut().over().isEmpty()
               && !rest.matches("[0-9]+")
               && Bounds.bytes(rest) <= Bounds.VALUE_BYTES_MAX)) {

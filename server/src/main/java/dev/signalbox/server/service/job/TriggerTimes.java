@@ -21,7 +21,10 @@ import java.util.stream.Stream;
 
 /** Derives scheduled times for a dataset-triggered job from its datasets' time windows. */
 public record TriggerTimes(State state, RegisteredJob job) {
-  /** The ranges after a given time in which to search for its window, tried in order. */
+  /**
+   * How far past a requested time {@link #named} searches for a data window. The short span is
+   * tried first.
+   */
   private static final List<Duration> SEARCHED = List.of(Duration.ofDays(2), Duration.ofDays(400));
 
   /** The time zone of the first upstream schedule, or UTC if there is none. */
@@ -65,7 +68,8 @@ public record TriggerTimes(State state, RegisteredJob job) {
                         .map(span -> new BackfillRange(fromMs, fromMs + span.toMillis())))
             .flatMap(range -> between(range).stream());
     if (date == null) {
-      // Without a schedule upstream, the next known window may be far from the named time.
+      // If no upstream job has a schedule, the next known window may be far in the future. Accept
+      // it only if it starts less than a day after the requested time.
       long namedMs = Times.parse(text, zone()).orElse(0);
       return later
           .findFirst()

@@ -35,7 +35,10 @@ final class AdoptedOutput {
   private final boolean enabled;
   private final TreeMap<Integer, Delivered> tasks = new TreeMap<>();
 
-  /** Restores a fetch token's counts. {@code enabled} is false if the token cannot store them. */
+  /**
+   * Resumes from a fetch token's counts of the output that each task has already delivered. If the
+   * token's format cannot store such counts, {@code enabled} is false and attempts are not merged.
+   */
   AdoptedOutput(Run run, List<Delivered> delivered, boolean enabled) {
     this.run = run;
     this.enabled = enabled;
@@ -162,8 +165,9 @@ final class AdoptedOutput {
   }
 
   /**
-   * Skips the responses of a new frame that an earlier attempt has already delivered.
-   * @return the number of responses to skip; {@link Integer#MAX_VALUE} for all
+   * Skips the part of a frame (a record of the output file) that the client already received from
+   * an earlier attempt in the same pod. Call once per frame.
+   * @return the number of the frame's responses to skip; {@link Integer#MAX_VALUE} for all
    */
   int skip(int task, Frame frame) {
     Delivered had = tasks.get(task);
@@ -196,7 +200,8 @@ final class AdoptedOutput {
     if (count.repeated() == count.total()
         && !lines.isEmpty()
         && fingerprint(lines.getFirst()) != had.firstLine()) {
-      // The log was rotated, so line counts are invalid. Prefer duplicates to missing lines.
+      // The pod's log was rotated, so the count of delivered lines no longer says where to resume.
+      // Skip nothing: duplicate lines are better than missing ones.
       tasks.put(had.task(), had.with(had.results(), Count.ZERO));
       return 0;
     }

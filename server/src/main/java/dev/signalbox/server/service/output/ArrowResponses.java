@@ -25,7 +25,10 @@ import java.util.function.Function;
 
 /** Replaces the rows of one page with Arrow streams, one for each sequence of adjacent rows. */
 final class ArrowResponses {
-  /** Only an oversized row exceeds this. It is not copied, as memory is reserved for one copy. */
+  /**
+   * The most row data to convert to one Arrow stream. Only an oversized row exceeds it. Such a row
+   * is left unconverted, because memory is reserved for only one copy of it.
+   */
   private static final int BYTES_MAX = 2 * 1024 * 1024;
 
   /** A smaller buffer is cheaper to copy than to refer to. */
@@ -72,7 +75,11 @@ final class ArrowResponses {
     return encoded;
   }
 
-  /** Converts a column batch, which the client cannot read. Other rows pass unchanged. */
+  /**
+   * Encodes one response that could not be converted together with its neighbors. The client cannot
+   * read the internal column layout, so that becomes Arrow or packed rows. Other rows pass
+   * unchanged.
+   */
   private Response alone(Response rows) {
     byte[] packed = PackedBytes.of(rows.getPackedRows());
     if (!ColumnBatch.isLayoutOf(packed)) {

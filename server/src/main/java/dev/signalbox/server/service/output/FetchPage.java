@@ -192,7 +192,8 @@ final class FetchPage {
     }
     if (terminal(change)) {
       Reading reading = open.get(ordinal(change));
-      // If the token cannot track this attempt, the attempt that adopts its pod sends all output.
+      // Skip this attempt's output if the next attempt takes over its pod and the fetch token has
+      // no room to count what was sent. The next attempt repeats that output from the start.
       return reading == null
           || (adopted.isHandOver(change)
               && adopted.needsEntry(reading.task, reading.attempt)
@@ -251,7 +252,10 @@ final class FetchPage {
     }
   }
 
-  /** Whether the fetch token can track this output too. One slot is reserved for ended attempts. */
+  /**
+   * Whether the fetch token, which holds a limited number of read positions, has room for this
+   * attempt's. One position stays free for reading the rest of an attempt that has ended.
+   */
   private boolean mayRead(Reading reading) {
     int needed =
         (reading.position.atStart() ? 1 : 0)
@@ -284,7 +288,7 @@ final class FetchPage {
     return full || !reading.position.equals(before);
   }
 
-  /** Adds a frame's responses to the page. Returns false if some remain. */
+  /** Adds the responses for one record of the output file. Returns false if not all were added. */
   private boolean give(Reading reading, Located frame) {
     if (skipped(reading, frame)) {
       return true;
@@ -298,7 +302,10 @@ final class FetchPage {
     return giveFrame(reading, frame);
   }
 
-  /** Skips responses already sent by an attempt with the same pod; true if none remain. */
+  /**
+   * Skips the part of an output record that the client already received from an earlier attempt in
+   * the same pod. Returns true if the whole record was skipped.
+   */
   private boolean skipped(Reading reading, Located frame) {
     boolean behind = adopted.isBehind(reading.task);
     int count = reading.position.given() == 0 ? adopted.skip(reading.task, frame.frame()) : 0;
@@ -332,7 +339,7 @@ final class FetchPage {
       return giveFrame(reading, row.get());
     }
     if (reading.ended) {
-      // The writer was stopped in the middle of the row, so skip this piece.
+      // The attempt ended before it wrote all pieces of this oversized row, so skip the row.
       reading.passed(afterPiece);
     }
     return reading.ended;

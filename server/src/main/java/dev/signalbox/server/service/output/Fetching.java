@@ -134,7 +134,7 @@ public final class Fetching {
     }
     FetchPage.Filled whole = how.turn().take(() -> fill(run, token, how.room().apply(longRow)));
     if (whole.responses().isEmpty()) {
-      // The row is still being written, so its memory is released.
+      // The task has not finished writing the oversized row, so release the memory reserved for it.
       how.client().served();
     }
     return whole;

@@ -91,7 +91,8 @@ final class Inputs {
   }
 
   private InputTaken sendOnce(Run run, InputPart part, long waitNs) throws InterruptedException {
-    // An assigned attempt may not have reached its worker yet.
+    // Send input only to an attempt that has started: one that is merely assigned may not have
+    // reached its worker yet.
     var attempt = run.task(0).live().filter(live -> live.startedMs() > 0);
     if (attempt.isEmpty()) {
       return part.notTaken();

@@ -145,7 +145,10 @@ public final class LogReading {
     }
   }
 
-  /** Ending normally would tell the client that it has the whole log. */
+  /**
+   * Throws if this server is stopping or has lost the leader, and so will see no more log lines.
+   * Ending the stream normally would tell the client that it has the whole log.
+   */
   private void failIfNothingCanArrive() {
     if (runs.replica().wakeups().closed()) {
       throw new ServiceException(

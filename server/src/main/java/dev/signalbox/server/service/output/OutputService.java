@@ -104,7 +104,10 @@ final class OutputService {
     return Target.of(runs.found(caller, Role.VIEWER, run), task, attempt);
   }
 
-  /** Builds the query. The run was read first, so an ended attempt's output is complete. */
+  /**
+   * Builds a query for the attempt's output. The run's state was read before the output is, so if
+   * it shows the attempt as ended, the query sees the complete output.
+   */
   private QueryOutputRequest.Builder query(Target target) {
     Attempt attempt = target.attempt();
     return QueryOutputRequest.newBuilder()
@@ -241,7 +244,10 @@ final class OutputService {
     return page.toBuilder().setAttempt(target.number()).setComplete(target.ended()).build();
   }
 
-  /** Looks the id up in the index, so that an arbitrary offset is never parsed as a result. */
+  /**
+   * Finds a SQL result in the attempt's list of results. The id encodes a file offset, and this
+   * lookup prevents a client from having arbitrary bytes parsed as a result.
+   */
   private Result result(Target target, String id) throws IOException {
     if (id.isEmpty()) {
       throw ApiErrors.badRequest("result is empty; pass an id from the attempt's list of results");

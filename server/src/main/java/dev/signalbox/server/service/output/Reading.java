@@ -39,8 +39,8 @@ public final class Reading implements AutoCloseable {
   }
 
   /**
-   * Restores the count of {@link #results}, which tokens of earlier releases lack. For runs with
-   * one task.
+   * Restores how many SQL result items the client has already read (see {@link #results}), if the
+   * token lacks that count, as tokens of earlier releases do. Only for runs with one task.
    */
   public void resume(Cursor.Count results) {
     keepsCount = true;

@@ -70,7 +70,8 @@ public final class Responses {
         FrameCodec.visitRows(rows.packed(), Long.MAX_VALUE, new RowMessages(out));
       }
       case Frame.RowPiece ignored -> {
-        // The whole row was sent with its first piece.
+        // No response: the caller joins the pieces of an oversized row at the first piece, and
+        // sends the row whole.
       }
       case Frame.StatementEnd end -> {
         if (out.wants()) {

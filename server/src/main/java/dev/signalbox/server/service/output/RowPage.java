@@ -51,7 +51,10 @@ public record RowPage(
       writeArrow(out, false);
     }
 
-    /** If the caller has a fallback format, throws instead of converting numbers to text. */
+    /**
+     * Writes the rows as one Arrow stream. If {@code hasFallback}, the caller can use another
+     * format, so this throws instead of converting numbers to text to make them fit.
+     */
     void writeArrow(OutputStream out, boolean hasFallback) throws IOException, UnfitValueException {
       Typing typing = STATIC_DATABASES.contains(database) ? Typing.STATIC : Typing.DYNAMIC;
       try (ArrowStream stream = new ArrowStream(out, head.getColumnsList(), typing)) {

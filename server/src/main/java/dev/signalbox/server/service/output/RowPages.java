@@ -65,8 +65,9 @@ public final class RowPages {
   }
 
   /**
-   * The column header at the token's position. Empty if the attempt adopted another's pod, because
-   * the page may then skip past that header.
+   * The column header for rows whose result began on an earlier page. Empty if an attempt of the
+   * task took over an earlier attempt's pod: repeated output is then skipped, so the header at the
+   * token's position may belong to another result.
    */
   private Optional<Head> certainHeadBefore(Run run, Response rows, Token from) {
     int task = run.spec().indexOf(rows.getTask());
@@ -115,7 +116,8 @@ public final class RowPages {
   }
 
   private Head headBefore(Run run, int task, Response row, Token from) {
-    // Attempts that share a pod appear under one number. Find the one that the cursor tracks.
+    // Clients see attempts that ran in the same pod under one attempt number. Map that number back
+    // to the real attempt, and its offset, in the token's cursor.
     AdoptedOutput adopted = new AdoptedOutput(run, List.of(), from.holdsDelivered());
     int attempt = row.getAttempt();
     long offset = 0;

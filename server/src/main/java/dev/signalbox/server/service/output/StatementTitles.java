@@ -32,7 +32,10 @@ final class StatementTitles {
     return titled.build();
   }
 
-  /** A run does not record its dialect, so all dialects that accept the program must agree. */
+  /**
+   * Returns a title for each statement of the SQL program. A run does not record its SQL dialect,
+   * so the list is empty unless all dialects that can split the program give the same statements.
+   */
   static List<String> of(String program) {
     if (program.length() > PROGRAM_CHARS_MAX) {
       return List.of();

@@ -45,7 +45,8 @@ public record ApprovalService(RunFinder runs, Proposals proposals) {
   private Run answer(Caller caller, ApprovalAnswer request, boolean approved) {
     Run run = runs.found(caller, Role.VIEWER, request.getRun());
     int task = run.spec().indexOf(request.getTask());
-    // Reject an unknown task now: if it were added later, it would escape the role check.
+    // Reject an unknown task here. A run can gain tasks before the command is applied, and the
+    // caller could then approve one without passing requireApprover.
     if (task < 0) {
       throw new ServiceException(
           ErrorCode.TASK_NOT_FOUND,

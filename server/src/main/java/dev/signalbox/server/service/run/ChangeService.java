@@ -56,7 +56,8 @@ public record ChangeService(ReplicatedState replica) {
           }
           heartbeatNs = System.nanoTime() + HEARTBEAT.toNanos();
         }
-        // Pause even if nothing was sent, so that other namespaces cannot keep this thread busy.
+        // Pause even if nothing was sent, so that frequent changes that the caller cannot see do
+        // not keep this thread busy.
         Thread.sleep(PAUSE);
         waiter.await(Duration.ofNanos(heartbeatNs - System.nanoTime()));
         if (replica.wakeups().closed()) {
@@ -72,7 +73,8 @@ public record ChangeService(ReplicatedState replica) {
   private Changes next(Caller caller, ChangeLog.Reader reader, long after) {
     // A stream is long-lived, so catch up with the leader again for each message.
     boolean fresh = replica.barrier().await();
-    // An index that the cluster has not reached comes from before a restore.
+    // If the client's log index is ahead of this up-to-date server, it dates from before the
+    // cluster was restored from a backup. The client must then reset.
     boolean otherLog = fresh && after > replica.changes().index();
     ChangeLog.Slice slice = reader.after(after);
     return visible(caller, slice.changes())

@@ -28,7 +28,7 @@ record ChildDetails(OutputSource output, Run run, ChildTasks.Found found) {
 
   NodeDetails message() {
     TaskSpec task = run.taskSpec(found.task());
-    // The task logs the details when it ends.
+    // The dbt task writes node details to its log only when it ends, so do not read it earlier.
     boolean ended = run.task(found.task()).attempts().get(attempt() - 1).state().terminal();
     Map<String, StringBuilder> details = ended ? read() : Map.of();
     Function<String, String> text =

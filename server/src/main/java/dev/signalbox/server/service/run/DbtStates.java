@@ -18,7 +18,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/** Gives each dbt task with {@code state} the artifacts of that job's last successful run. */
+/**
+ * Supplies dbt's {@code --state} input. A dbt task's {@code state} option names a job, and the task
+ * receives the artifacts of that job's last successful run.
+ */
 record DbtStates(RunFinder runs, Caller caller) {
   private static final int RUNS_SEARCHED_MAX = 50;
 

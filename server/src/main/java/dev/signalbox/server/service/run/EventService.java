@@ -32,7 +32,10 @@ import java.util.UUID;
  * started which job.
  */
 public record EventService(JobService jobs, SubmitService runs, int batchMax) {
-  /** Each batch is in memory several times, and the limits on live runs apply between batches. */
+  /**
+   * Limits the size of one batch of run submissions. A batch exists in memory in several copies,
+   * and the limits on unfinished runs are checked only between batches.
+   */
   private static final long BATCH_BYTES_MAX = 1 << 20;
 
   public void register(OperationTable table) {

@@ -33,7 +33,10 @@ final class ListedRuns {
     return history;
   }
 
-  /** The cache can have expired runs, so the id must come from a current query. */
+  /**
+   * Loads a run, from the cache if possible. The cache may still hold runs that retention has
+   * deleted, so pass only ids from a current query.
+   */
   Optional<Listed> find(RunId id) {
     Listed cached = finished.get().getIfPresent(id);
     if (cached != null) {

@@ -64,7 +64,10 @@ final class Retries {
   private final JobRegistry jobs;
   private final Run before;
 
-  /** Empty for an ad hoc run, and if the job was deleted. */
+  /**
+   * The registered job of the run being retried. Empty for an ad hoc run, or if the job was
+   * deleted.
+   */
   private final Optional<RegisteredJob> registered;
 
   private final LaterRuns later;
@@ -164,7 +167,10 @@ final class Retries {
         .with(TaskOption.PREDATES_LEVEL_5, false);
   }
 
-  /** The job's own queue, which needs no role check; empty if the request renames the run. */
+  /**
+   * The queue that the retry may use without a role check, because the job was already authorized
+   * for it. Empty if the request gives the run another name.
+   */
   String queue() {
     JobSpec job = options.getLatest() ? registered.orElseThrow().spec() : before.spec();
     return request.getName().isEmpty() ? job.queue() : "";
@@ -217,7 +223,10 @@ final class Retries {
             options.getDoneList());
   }
 
-  /** Finds related retries, stopping at this request's own run so that a resend plans the same. */
+  /**
+   * Finds the other retries of the same original run. If this request is a resend, the search stops
+   * at the run that it already created, so that the retry plan comes out the same.
+   */
   private RetryFamily family(List<Run> chain) {
     String id = request.getRequestId();
     return new RetryFamily(
@@ -410,7 +419,8 @@ final class Retries {
     Scope scope =
         completes && before.submission().origin().scope() != Scope.PART ? Scope.REST : Scope.PART;
     List<String> names = job.tasks().stream().map(TaskSpec::name).toList();
-    // Retrying unfinished tasks keeps generated tasks. Other kinds of retry regenerate them.
+    // A retry of the unfinished tasks keeps the tasks that loops and nested jobs expanded into.
+    // Other kinds of retry expand them again.
     Set<String> again =
         request.getUnfinished() ? Set.copyOf(names) : PartialRetry.named(before.spec(), names);
     Stream<TaskSpec> known =

@@ -63,7 +63,10 @@ public record RunControl(
             .isPresent();
   }
 
-  /** Checks the run token and the caller here, as Raft commands carry only a run id. May block. */
+  /**
+   * Resolves a run id, job name or run token, and checks that the caller may change that run. The
+   * state machine cannot check this, because its commands carry only the run id. May block.
+   */
   private RunReference checked(Caller caller, String text) {
     RunReference reference = runs.reference(caller, text);
     if (!mayChangeNow(caller, reference)) {

@@ -189,7 +189,10 @@ public record RunDetailService(RunFinder runs, RunService service, OutputSource 
     return TaskState.valueOf(word);
   }
 
-  /** The task's definition, as submitted if possible: expansion drops its loop and condition. */
+  /**
+   * Returns the task's definition as YAML. Prefers the job as it was submitted, because the run's
+   * expanded copy of a task no longer has its loop and condition.
+   */
   private static String definition(Run run, String name) {
     JobSpec submitted = run.submission().spec();
     JobSpec job = submitted.indexOf(name) < 0 ? run.spec() : submitted;

@@ -58,7 +58,8 @@ record RunFromEarlier(RunRequest request, RunFinder runs, Caller caller) {
     String note =
         Bounds.message(
             "(" + String.join(", ", request.getTasksList()) + " from " + earlier.id() + ")");
-    // This partial run neither repairs a failed run nor counts as a success of the job.
+    // Use Scope.PART and name no retried run, so that this run counts neither as the fix of a
+    // failed run nor as a success of the whole job.
     return TaskSelections.checkSize(
         planned
             .submission()

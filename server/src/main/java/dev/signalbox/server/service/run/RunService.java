@@ -70,7 +70,7 @@ public record RunService(
         : Optional.empty();
   }
 
-  /** May read a disk or wait. */
+  /** Returns a run's status, also for a finished run. May block on the disk or on other servers. */
   public JobStatus status(Caller caller, GetRequest request) {
     RunReference reference = runs.reference(caller, request.getRun());
     Optional<Run> run = runs.find(caller, reference);
@@ -97,7 +97,7 @@ public record RunService(
         : Optional.empty();
   }
 
-  /** May read a disk or wait. */
+  /** Returns a run, live or finished. May block on the disk or on other servers. */
   public dev.signalbox.api.v1.Run get(Caller caller, GetRequest request) {
     Run run = runs.found(caller, Role.VIEWER, request.getRun());
     return withOutlook(RunMessages.full(run), run);
@@ -143,7 +143,7 @@ public record RunService(
             .map(found -> run.message().toBuilder().setMatchedError(found).build());
   }
 
-  /** May read a disk. */
+  /** Returns one page of the runs that match the request. May block on the disk. */
   public ListResponse list(Caller caller, ListRequest request, Sizing sizing) {
     RunFilter filter = ListQueries.filter(caller, request);
     long beforeId = ListQueries.before(request.getPageToken());

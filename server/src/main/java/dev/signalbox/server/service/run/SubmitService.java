@@ -101,7 +101,9 @@ public final class SubmitService {
     table.deferred(SignalboxGrpc.getRunManyMethod(), this::runMany);
   }
 
-  /** Submits a run. May block, unless the request contains just an inline job spec. */
+  /**
+   * Submits a run. May block, unless the request only defines the job in its {@code spec} field.
+   */
   public CompletionStage<Job> run(Caller caller, RunRequest request) {
     return run(caller, request, Guard.NONE);
   }
@@ -231,9 +233,10 @@ public final class SubmitService {
   }
 
   /**
-   * Checks the submission after all overrides, and records its caller.
-   * @param approvedQueue a queue that was already authorized for the job's author. If it is not
-   * empty, the pools need no check either.
+   * Checks that the caller may run the submission, with the request's overrides applied, and
+   * records the caller in it.
+   * @param approvedQueue a queue that the job's author was already authorized to use. If it is not
+   * empty, the role check on the job's pools is skipped too.
    */
   private Submission authorized(Caller caller, Submission submission, String approvedQueue) {
     JobSpec job = submission.spec();
@@ -247,7 +250,8 @@ public final class SubmitService {
     }
     if (submission.origin().version() == 0
         && job.tasks().stream().anyMatch(task -> !task.get(TaskOption.SETS_VARS).isEmpty())) {
-      // Setting variables needs this role. Registered jobs were checked at registration.
+      // An ad hoc job (version 0) whose tasks set variables needs the editor role. A registered job
+      // was checked when it was registered.
       Roles.require(caller, Role.EDITOR, job.name());
     }
     PolicyRules.requireSources(replica.state(), rules.pinning().engines(), job);
@@ -260,7 +264,11 @@ public final class SubmitService {
     return started;
   }
 
-  /** Checks that the pools exist. Blocks only if one seems missing; inline specs have none. */
+  /**
+   * Throws if the job uses a concurrency pool that does not exist. If one seems to be missing, this
+   * blocks until the server has caught up with the leader. Jobs given in the request's {@code spec}
+   * field use no pools, so their submission never blocks here.
+   */
   private void requirePools(Submission submission, List<String> pools) {
     if (pools.isEmpty() || JobPools.missing(replica.state(), pools).isEmpty()) {
       return;
@@ -269,7 +277,7 @@ public final class SubmitService {
       throw ApiErrors.noLeader();
     }
     Optional<String> missing = JobPools.missing(replica.state(), pools);
-    // A repeated request gets its run, even if the pool was deleted since.
+    // Do not fail a resent request whose run already exists, even if the pool was deleted since.
     if (missing.isPresent()
         && replica.read(state -> Requests.earlierRun(state, submission)).isEmpty()) {
       throw JobPools.notFound(missing.get());
@@ -340,7 +348,10 @@ public final class SubmitService {
         .orElseGet(() -> current ? rejection : ApiErrors.notAppliedYet());
   }
 
-  /** Responds with an existing run. {@code repeated} is false if only this server resent it. */
+  /**
+   * Responds with the run that already exists for this submission. {@code repeated} is true if the
+   * client repeated its request, and false if this server merely resent the command to the leader.
+   */
   private CompletionStage<Job> existing(RunId id, boolean repeated) {
     Optional<Run> live = replica.live(id);
     if (live.isPresent()) {
@@ -354,7 +365,8 @@ public final class SubmitService {
           } else if (!replica.barrier().await() && runs.history().find(id).isEmpty()) {
             throw ApiErrors.notAppliedYet();
           }
-          // A finished run's log index is in the history. An expired run gets index 0.
+          // The returned token includes the run's Raft log index, so look the finished run up in
+          // the history. If retention has deleted it, use index 0.
           return runs.history()
               .find(id)
               .map(run -> job(run, repeated))

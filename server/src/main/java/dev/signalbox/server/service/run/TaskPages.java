@@ -63,7 +63,10 @@ final class TaskPages {
     return page;
   }
 
-  /** The start of the position's page: a multiple of the size, unless the byte limit splits it. */
+  /**
+   * Returns the first position of the page that contains the given one. Pages start at multiples of
+   * the page size, and also wherever the byte limit ends a page early.
+   */
   private int pageStart(int position) {
     int start = position - position % size;
     for (int next = start; next <= position; next += tasks(next).size()) {

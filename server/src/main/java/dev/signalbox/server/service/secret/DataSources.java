@@ -126,7 +126,8 @@ public final class DataSources {
 
   /** Whether the data source is a database file other than the default database. */
   public boolean isFile(String kept) {
-    // A variable could later resolve to any configured data source.
+    // A name with a variable could resolve to any configured data source, so treat it as a file if
+    // any of them is one.
     return (EarlyVariables.areIn(kept) && !Datasource.isUrl(kept))
         ? named.values().stream().anyMatch(each -> Datasource.isFile(each.url()))
         : Datasource.isFile(url(kept));

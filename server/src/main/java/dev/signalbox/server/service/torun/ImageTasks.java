@@ -54,7 +54,10 @@ record ImageTasks(TaskSpec task, String url, String defaultEngine) {
         : Optional.of("the image opens its own connection, on which the task's setup cannot run");
   }
 
-  /** A container task that connects to the database. Runs on a server, which has the login. */
+  /**
+   * Builds a container task that opens its own database connection. It must run on a server rather
+   * than a separate worker, because servers have the data source's credentials.
+   */
   TaskSpec connecting(ExtendedStatement.Run run, Dialect dialect) {
     List<SqlToken> tokens = SqlToken.of(run.select(), dialect);
     boolean mysql = dialect == Dialect.MYSQL || dialect == Dialect.MARIADB;
@@ -114,7 +117,8 @@ record ImageTasks(TaskSpec task, String url, String defaultEngine) {
   private TaskSpec container(ExtendedStatement.Run run, String network, List<String> labels) {
     int offset = run.image().offset();
     if (REFERENCE.matcher(run.select()).find()) {
-      // The query is passed in a variable, where substitution would allow SQL injection.
+      // The container gets the query in an environment variable. References there are replaced as
+      // plain text, which would allow SQL injection, so reject them.
       throw RunProgram.rejected("the query of TO RUN cannot contain a ${…} reference", offset);
     }
     if (run.command().isEmpty()
@@ -122,7 +126,7 @@ record ImageTasks(TaskSpec task, String url, String defaultEngine) {
       throw RunProgram.rejected("this pod cannot use the image's own command. Add CMD", offset);
     }
     Map<String, String> env = new TreeMap<>(task.env());
-    // This login is for the SQL image's registry, not for this image.
+    // Drop the registry credentials: they are for the SQL task's own image, not the TO RUN image.
     env.remove(Container.LOGIN_VARIABLE);
     env.put(RunStage.IMAGE_VARIABLE, run.image().text());
     env.put("SQLFLOW_TO_RUN_SELECT", run.select());

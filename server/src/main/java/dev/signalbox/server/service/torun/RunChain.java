@@ -55,7 +55,8 @@ final class RunChain {
     }
     int count = program.runs().size();
     for (int i = 0; i < count; i++) {
-      // Exports use a private directory, so a SQL task must first receive upstream artifacts.
+      // The export task runs in a private directory, so it would not put upstream artifacts into
+      // the task's workdir. Start with a SQL task that does, even if it has no statements.
       boolean receives =
           i == 0 && images.usesFiles() && !task.needs().isEmpty() && !task.workdir().isEmpty();
       if (receives || !program.gaps().get(i).isEmpty()) {
@@ -67,7 +68,8 @@ final class RunChain {
         add("run", images.connecting(program.runs().get(i), program.dialect()));
       }
     }
-    // Containers that connect to the database take their data source from this last SQL task.
+    // End with a SQL task if statements or artifacts remain. Also do so if the containers connect
+    // to the database themselves, because they take their data source from that task.
     if (!images.usesFiles()
         || !program.gaps().getLast().isEmpty()
         || !task.files().artifacts().isEmpty()) {
@@ -157,7 +159,8 @@ final class RunChain {
 
   private void add(String word, TaskSpec stage) {
     List<String> needs = new ArrayList<>();
-    // A task sees the outputs of its direct dependencies only.
+    // A task can read the outputs of its direct dependencies only. So later tasks of the chain also
+    // depend on the original task's dependencies, if all of those must succeed anyway.
     if (chain.isEmpty() || task.when().rule() == TriggerRule.ALL_SUCCEEDED) {
       needs.addAll(task.needs());
     }

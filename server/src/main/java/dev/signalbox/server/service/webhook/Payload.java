@@ -105,7 +105,8 @@ record Payload(Webhook webhook, DeliverWebhookRequest request) {
           .map(id -> position + " " + id)
           .orElse(json);
     }
-    // Report a missing id later, because a delivery that the job filters out needs none.
+    // Return "" for a missing id instead of failing here, because a delivery that the job's
+    // condition ignores needs no id.
     return value(json, source)
         .map(TypedValue::text)
         .filter(id -> !id.isEmpty())

@@ -109,7 +109,8 @@ public final class WebhookService {
                   : Result.STARTED;
       return response;
     } catch (ServiceException e) {
-      // Setting a token holder tells the audit log that the sender was authenticated.
+      // FAILED means that the sender had passed authentication. Name "webhook" as the caller in the
+      // error, so that the audit log records the call as authenticated.
       throw result == Result.FAILED ? e.withToken("", "webhook") : e;
     } finally {
       counts.merge(result, 1L, Long::sum);
@@ -184,7 +185,10 @@ public final class WebhookService {
         job, (_, bucket) -> bucket.take(Math.max(0, tokens), nanos.getAsLong()));
   }
 
-  /** Starts the valid items before failing for an invalid one, as redelivery would fail again. */
+  /**
+   * Starts a run for each notification of the delivery. An invalid one is reported only after the
+   * valid ones have started, because a redelivery would fail on it again.
+   */
   private SendEventResponse start(RegisteredJob job, Webhook webhook, List<Payload.Item> items) {
     SendEventResponse.Builder response = SendEventResponse.newBuilder();
     if (items.isEmpty()) {
@@ -243,7 +247,11 @@ public final class WebhookService {
     }
   }
 
-  /** Until the feature level is raised, derives the same request id as older servers do. */
+  /**
+   * Derives the request id that deduplicates a notification. One without a unique id gets its own
+   * prefix, but only from the feature level RUN_ADMISSION on, so that older servers derive the same
+   * id during an upgrade.
+   */
   private String requestId(RegisteredJob job, Payload.Item item) {
     boolean byBody =
         !item.unique() && job.rules().limit(replica.levels().latest()).has(Feature.RUN_ADMISSION);
@@ -252,7 +260,8 @@ public final class WebhookService {
   }
 
   /**
-   * Finds an earlier run by request id alone. Resubmitting would conflict if the job has changed.
+   * Adds the run that this request id already started to the response; returns false if there is
+   * none. Resubmitting instead would be rejected as a conflict if the job has changed since.
    */
   private boolean addEarlier(
       RegisteredJob job, String requestId, SendEventResponse.Builder response) {

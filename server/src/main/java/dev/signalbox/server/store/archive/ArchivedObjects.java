@@ -194,7 +194,8 @@ public final class ArchivedObjects {
       try {
         return bucket().read(key, from, count);
       } catch (IOException e) {
-        // Evict the key, so that a retry asks the servers again and detects a deleted object.
+        // Forget the cached lookup of this object. A retry then searches the servers and the bucket
+        // again, and notices if the object was deleted.
         connection().found().asMap().values().removeIf(item -> item.key().equals(key));
         throw e instanceof BucketException
             ? e

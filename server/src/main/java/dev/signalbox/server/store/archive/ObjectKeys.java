@@ -29,7 +29,8 @@ public final class ObjectKeys {
   private ObjectKeys() {}
 
   /**
-   * Includes the fencing number, because a restored cluster reuses a live run's attempt numbers.
+   * The key prefix of an attempt's output. It includes the attempt's fencing token, because a
+   * cluster restored from a backup reuses the attempt numbers of unfinished runs.
    */
   public static String stem(RunId run, int task, Attempt attempt) {
     return outputsFrom(attempt.endedMs())
@@ -53,7 +54,8 @@ public final class ObjectKeys {
   }
 
   /**
-   * The keys of attempts that ended earlier sort before this one, so retention lists only those.
+   * The lowest key for outputs of attempts that ended at this time. Keys sort by end time, so
+   * retention can stop listing when it reaches this one.
    */
   public static String outputsFrom(long endedMs) {
     return OUTPUTS + TIME.format(Instant.ofEpochMilli(endedMs));

@@ -48,7 +48,7 @@ public final class BlobUpkeep {
     this.store = store;
   }
 
-  /** Runs on the Raft apply thread, so it must do no disk I/O. */
+  /** Remembers a finished run's blobs. Runs on the Raft apply thread, so it must do no disk I/O. */
   public void ended(Run run) {
     Artifacts.forEachBlob(run, released::add);
   }
@@ -119,7 +119,8 @@ public final class BlobUpkeep {
                 stem,
                 bytes,
                 to -> {
-                  // The download verifies the hash, so a corrupt file is not uploaded.
+                  // Read the blob through Download, which verifies its hash, so that a corrupt file
+                  // never reaches the bucket.
                   long uploaded =
                       to.version(stem) >= Math.max(0, freshMs)
                           ? 0
@@ -136,14 +137,18 @@ public final class BlobUpkeep {
     return moves;
   }
 
-  /** Lists files older than the time, then touches those still in use so that they survive. */
+  /**
+   * Lists the blob files last used before the time, as candidates for deletion. Those still in use
+   * get a new modification time, so that {@link BlobStore#expire} skips them.
+   */
   private synchronized List<Path> unused(long beforeMs, Set<Blob> retained) throws IOException {
     List<Path> candidates = store.unusedSince(beforeMs);
     // Catch up first, because a stale replica may lack a job that refers to a blob.
     boolean deletes = !candidates.isEmpty() && replica.barrier().await();
     Set<Blob> used = new HashSet<>();
     if (deletes) {
-      // Touch only old blobs: touching newer ones would keep them from moving to the bucket.
+      // For runs with extended retention, refresh the last-use time only of blobs that are about to
+      // be deleted. Otherwise they would never become old enough to move to the bucket.
       Set<Path> old = Set.copyOf(candidates);
       retained.stream().filter(blob -> old.contains(store.file(blob))).forEach(used::add);
       replica.copyState().forEachBlob(used::add);

@@ -82,7 +82,8 @@ public final class ClusterBlobs implements BlobPort {
       try {
         return remote(collector.get(), false).write(blob, at, data);
       } catch (Unavailable e) {
-        // This server takes over the upload, and its response makes the client start again.
+        // The server that was receiving the upload is unreachable. Receive it here instead; the
+        // offset in the response makes the client start again.
       }
     }
     return store.hasRoom(blob) ? writeHere(blob, at, data, true) : writeElsewhere(blob, at, data);
@@ -95,7 +96,10 @@ public final class ClusterBlobs implements BlobPort {
     return passedOn.isPresent() ? passedOn.get() : writeHere(blob, at, data, true);
   }
 
-  /** Whether a server has the blob. Skips unresponsive servers, as a miss only costs an upload. */
+  /**
+   * Whether the server has the blob. Returns false for an unresponsive server without waiting,
+   * because a wrong "no" only makes the client upload the blob again.
+   */
   private boolean holds(Member member, Blob blob) {
     try {
       return !others.channels().isSilent(member)

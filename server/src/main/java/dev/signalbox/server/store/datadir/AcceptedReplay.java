@@ -26,7 +26,10 @@ public final class AcceptedReplay {
 
   private AcceptedReplay() {}
 
-  /** Call before the log opens. */
+  /**
+   * Performs the recovery if the operator has created the {@code accept-replay} file. Call before
+   * the Raft log is opened.
+   */
   public static void resolveIfAsked(DataDir dataDir, HistoryArchive history, FeatureLevel first)
       throws IOException {
     Path request = dataDir.root().resolve(FILE);

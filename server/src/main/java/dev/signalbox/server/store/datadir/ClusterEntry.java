@@ -124,7 +124,9 @@ public record ClusterEntry(ServerConfig config, DataDir dataDir, DataFormat form
   }
 
   /**
-   * Whether the {@code join} list may name this server, and no token says that a cluster exists.
+   * Whether this server may create a new cluster despite its {@code join} list. That requires that
+   * the list could include this server itself, and that there is no join token, which would prove
+   * that a cluster exists.
    */
   private boolean mayFound() {
     Address own = config.listen().grpc();

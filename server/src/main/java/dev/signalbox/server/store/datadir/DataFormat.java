@@ -44,7 +44,10 @@ public final class DataFormat {
     }
   }
 
-  /** Call before opening the Raft log, which creates files that would suggest feature level 2. */
+  /**
+   * Determines the feature level at which log replay starts. Call before opening the Raft log,
+   * because that creates files that would be mistaken for signs of level 2.
+   */
   public Replay replay() throws IOException {
     return new Replay(has(REPLAY_LEVEL) ? chosenLevel() : detectedLevel(), this::stop);
   }
@@ -64,7 +67,8 @@ public final class DataFormat {
   private FeatureLevel detectedLevel() throws IOException {
     boolean neverRaised = hadLog && read("raft/VERSION").equals("1");
     if (has(STARTS_AT_LEVEL_1)) {
-      // Ambiguous: a server ran here without raising the feature level, so it may have been 0.2.0.
+      // The log is marked as level 1, but a server has since run here without raising the level. It
+      // may have been release 0.2.0, which uses level 2, so the operator must choose.
       if (neverRaised && dataDir.founded() && has(ConfigLoader.LAST_ADDRESSES)) {
         throw unknownLevel();
       }
@@ -73,7 +77,8 @@ public final class DataFormat {
     if (!neverRaised || SINCE_LEVEL_2.stream().anyMatch(this::has)) {
       return FeatureLevel.L2;
     }
-    // Release 0.2.0 has opened the log, but nothing shows that it ever served.
+    // This file shows that release 0.2.0 opened the Raft log, but not whether it accepted any runs.
+    // The log could need feature level 1 or 2, so the operator must choose.
     if (has("raft/group.conf")) {
       throw unknownLevel();
     }

@@ -18,7 +18,10 @@ public record NewLog(DataDir dataDir, HistoryArchive history) {
     write(state, Recovery.restart(state, recorded()));
   }
 
-  /** Also cancels all live runs, for a state that may wrongly show finished runs as live. */
+  /**
+   * Like {@link #startAt}, but cancels all unfinished runs, because the state may show runs as
+   * unfinished that have in fact ended. Returns the cancelled runs that the history lacked.
+   */
   List<Run> startAtWithoutLiveRuns(State state) throws IOException {
     List<Run> cancelled =
         Recovery.restartWithoutLiveRuns(state, recorded()).stream()

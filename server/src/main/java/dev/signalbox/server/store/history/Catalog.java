@@ -25,7 +25,10 @@ record Catalog(List<Sealed> sealed, long hiddenBeforeMs) {
     sealed = List.copyOf(sealed);
   }
 
-  /** The expiry cutoff for one segment. Runs whose output was already deleted stay hidden. */
+  /**
+   * Returns the end time before which a segment file's runs are hidden as expired. It always covers
+   * the runs whose output was already deleted, even if the general cutoff moves back.
+   */
   long hiddenBeforeMs(long segment) {
     for (Sealed each : sealed) {
       if (each.number() == segment) {

@@ -366,7 +366,8 @@ public final class History implements AutoCloseable {
     if (ids.length > 0) {
       dropping.expired(ids);
     }
-    // Keep the newest file until another is open, so that its number is not reused.
+    // Delete a fully expired segment file only while a newer one is open for writing. Otherwise the
+    // next segment could reuse its number.
     if (segment.info().ended().max() < beforeMs && view.open() >= 0) {
       segments.drop(segment.number());
       readers.retire();

@@ -33,8 +33,9 @@ public final class HistoryArchive implements Archive, AutoCloseable {
   private static final Duration FLUSH_MAX = Duration.ofMinutes(10);
 
   /**
-   * Extra time for which a server asks for missing runs if any job has its own retention, because
-   * retained runs never become too old to copy.
+   * How long past the cluster's retention a server keeps trying to copy missing runs from other
+   * servers, if any job sets its own retention. Such a job's runs may be kept indefinitely, so
+   * their age gives no limit.
    */
   private static final Duration RETAINED_GAP = Duration.ofDays(30);
 
@@ -43,7 +44,10 @@ public final class HistoryArchive implements Archive, AutoCloseable {
   private final History history;
   private final RetainedRuns retained;
 
-  /** Blocks restores between selecting the runs to retain and expiring the rest. */
+  /**
+   * Held during an expiry pass, so that {@link #restore} cannot add a run after the pass has chosen
+   * which runs to keep.
+   */
   private final Object expiring = new Object();
 
   private volatile RetainedSet selected = RetainedSet.NONE;
@@ -64,7 +68,8 @@ public final class HistoryArchive implements Archive, AutoCloseable {
     if (!retained.load() || history.hasLostSegment()) {
       Files.writeString(gap, "");
     }
-    // Record missing runs in the gap file before this update, so that a crash cannot hide a loss.
+    // The marker is the only evidence that a lost retained.db existed. Update it only after writing
+    // the gap file, so that a crash in between cannot hide that runs are missing.
     retained.updateMarker();
     this.lacksRuns = Files.exists(gap);
   }
@@ -177,7 +182,8 @@ public final class HistoryArchive implements Archive, AutoCloseable {
       synchronized (expiring) {
         ended.forEach(assets::add);
         assets.flush();
-        // Store old runs with the retained ones, because the history would hide them as expired.
+        // The main history hides runs that ended before its expiry cutoff, so put those into the
+        // separate store for runs with extended retention.
         long beforeMs = history.hiddenBeforeMs();
         List<FinishedRun> rows = ended.stream().map(HistoryArchive::row).toList();
         retained.add(rows.stream().filter(row -> row.endedMs() < beforeMs).toList());
@@ -220,7 +226,8 @@ public final class HistoryArchive implements Archive, AutoCloseable {
               ids ->
                   dropping.expired(
                       Arrays.stream(ids).filter(id -> !selected.contains(id)).toArray()));
-      // Expire assets last: writing them may need the space that deleting runs frees.
+      // Expire the runs' assets (job files) last. That step first writes pending assets to disk,
+      // which may need the space that deleting runs frees.
       if (!more) {
         assets.expire(endedBeforeMs, selected.assets());
       }

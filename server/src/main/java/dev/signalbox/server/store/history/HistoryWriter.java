@@ -160,7 +160,8 @@ final class HistoryWriter implements AutoCloseable {
         long number = segments.view().open();
         OpenIndex index = new OpenIndex();
         List<RunRow> rows = number < 0 ? List.of() : rowsOfSegment.apply(number);
-        // If a commit succeeded but reported an error, a run is both stored and pending.
+        // Skip runs that are still queued for writing, so that they are not counted twice. A run
+        // can be both stored and queued if a commit succeeded but reported an error.
         rows.stream().filter(row -> !pending.containsKey(row.id())).forEach(index::add);
         locked(() -> openIndex = index);
       }
@@ -266,7 +267,8 @@ final class HistoryWriter implements AutoCloseable {
       writing.lock();
       try {
         written = write();
-        // Run queued calls last, even after a failure, so that they complete after the write.
+        // Run the operations queued by call() after the write, even a failed one, so that they
+        // never complete before it.
         runTasks();
       } finally {
         writing.unlock();

@@ -204,7 +204,8 @@ final class OpenSegment implements AutoCloseable {
     try {
       connection.rollback();
     } catch (SQLException e) {
-      // SQLite has rolled back by itself after some errors, e.g. a full disk.
+      // The rollback may fail because SQLite already rolled back, as it does on a full disk. So
+      // keep the original error as the main one.
       cause.addSuppressed(e);
     }
   }

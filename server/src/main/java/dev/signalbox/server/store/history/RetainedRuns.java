@@ -88,7 +88,10 @@ final class RetainedRuns implements AutoCloseable {
     return file.toFile().length() > 0;
   }
 
-  /** A failure is only logged, because a server with a full disk must still start. */
+  /**
+   * Creates or deletes the marker file, so that it records whether the database file exists. A
+   * failure is only logged, because a server with a full disk must still start.
+   */
   synchronized void updateMarker() {
     try {
       if (!hasFile()) {

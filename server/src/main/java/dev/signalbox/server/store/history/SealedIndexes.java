@@ -34,7 +34,10 @@ final class SealedIndexes {
   private final LongFunction<List<RunRow>> rowsOfSegment;
   private final Map<Long, RunIndex> loaded = new ConcurrentHashMap<>();
 
-  /** Limits the heap to one segment's rows at a time. Fair, so that queries do not starve. */
+  /**
+   * Lets only one index be loaded or built at a time, because building one holds a whole segment's
+   * rows on the heap. Fair, so that queries do not starve.
+   */
   private final ReentrantLock loading = new ReentrantLock(true);
 
   SealedIndexes(Segments segments, LongFunction<List<RunRow>> rowsOfSegment) {
@@ -88,7 +91,8 @@ final class SealedIndexes {
   private Optional<RunIndex> map(Sealed segment) {
     byte[] header = header(segment);
     try (FileChannel channel = FileChannel.open(file(segment))) {
-      // Verify a heap copy, so that the mapping loads only the pages that queries need.
+      // Verify the checksum on a temporary heap copy. Reading through the memory mapping would make
+      // the whole file resident, not just the pages that queries need.
       byte[] bytes = Disk.read(channel, 0, (int) Math.min(channel.size(), 1 << 30));
       int end = bytes.length - Integer.BYTES;
       if (end < header.length
@@ -123,7 +127,10 @@ final class SealedIndexes {
     return map(segment).orElseGet(() -> new RunIndex(ByteBuffer.wrap(index)));
   }
 
-  /** Identifies the segment's content: a restored directory can reuse a segment's number. */
+  /**
+   * The index file's header, which describes the segment that it was built from. The segment's
+   * number is not enough, because a data directory restored from a backup can reuse it.
+   */
   private static byte[] header(Sealed segment) {
     ByteWriter out = new ByteWriter(256).varint(FORMAT).varint(segment.bytes());
     segment.info().write(out);

@@ -32,13 +32,17 @@ record ArchivedOutput(ArchivedObjects objects, Bucket.Item item) {
   /** Large enough to read the ends of the output and of both index files in one request. */
   private static final int BLOCK_BYTES = FRAME_TAIL_BYTES + 2 * TEXT_TAIL_BYTES;
 
-  /** A lost attempt's output stays on its server, because no copy is known to be complete. */
+  /**
+   * Whether the attempt has finished output that may move to the bucket. A LOST attempt's output
+   * stays on its server, because no copy of it is known to be complete.
+   */
   static boolean mayMove(Attempt attempt) {
     return attempt.state().terminal() && attempt.state() != AttemptState.LOST && !attempt.silent();
   }
 
   /**
-   * Writes the output and a rebuilt index, as the saved one may be incomplete and the disk full.
+   * Writes the output, followed by its index if it is large. The index is rebuilt on the fly,
+   * because the one on disk may be incomplete, and the disk may be too full to complete it.
    */
   static void write(ReadableFile frames, OutputStream out) throws IOException {
     if (frames.copyTo(out) < LocalOutputs.INDEXED_BYTES_MIN) {

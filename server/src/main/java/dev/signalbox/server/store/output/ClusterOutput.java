@@ -96,7 +96,8 @@ public final class ClusterOutput implements OutputSource {
   @Override
   public List<Located> read(RunId run, int task, int attempt, long offset, int bytesMax) {
     Optional<List<Located>> frames = reader.read(new Output(run, task, attempt), offset, bytesMax);
-    // Fail only in mid-output. A loss at offset 0 becomes a notice, which ends at offset 1.
+    // The output no longer exists. Throw only if the reader has already read part of it. At offset
+    // 0 the caller sends an "output lost" notice instead, and then continues at offset 1.
     if (frames.isEmpty() && offset > 1 && attempts.archive().isUsed()) {
       throw new ServiceException(
           ErrorCode.OUTPUT_LOST,
@@ -215,8 +216,8 @@ public final class ClusterOutput implements OutputSource {
   }
 
   /**
-   * Copies the next part of a complete output, before the attempt's end is reported.
-   *
+   * Handles another server's request to store a second copy of a finished output, by fetching its
+   * next part. This happens before the attempt's end is reported.
    * @return whether the copy is complete
    */
   private boolean keep(KeepOutputRequest request) throws IOException {

@@ -171,7 +171,8 @@ final class ClusterQueries implements OutputQueries {
       throws IOException {
     RunId run = new RunId(request.getRun());
     QueryOutputRequest.Builder partial = request.toBuilder().setPartial(true);
-    // A separate worker may be connected to any server.
+    // A worker that is not a server may have sent its output to any server, so any unreachable
+    // server could have the rest.
     boolean separateWorker = others.group().members().find(request.getWorker()).isEmpty();
     if (search.workerUnreachable || (search.unreachable && separateWorker)) {
       partial.setNotice(OutputSource.MORE_ELSEWHERE);

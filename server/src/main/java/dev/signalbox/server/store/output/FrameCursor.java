@@ -22,7 +22,10 @@ public final class FrameCursor {
   /** Enough of a record's body to read its row count, or its offset within an oversized row. */
   private static final int PEEK_BYTES = 10;
 
-  /** A small read-ahead after a skipped body, because the next is probably skipped too. */
+  /**
+   * The read-ahead after skipping a record's body. It is small, because the next record's body will
+   * probably be skipped too.
+   */
   private static final int SHORT_READ_AHEAD_BYTES = 64;
 
   private final Source source;

@@ -48,7 +48,8 @@ final class FrameReader {
           try {
             return LongRow.read(file, offset);
           } catch (MalformedException e) {
-            // Skip only this piece. Readers ignore the row's other pieces.
+            // Replace the damaged row's first piece with a notice. Its other pieces need no
+            // skipping, because readers ignore pieces that do not start a row.
             long next = OutputStore.page(file, offset, 1).getFirst().next();
             String damage =
                 ErrorCode.OUTPUT_LOST.message("a row is damaged and lost: " + e.getMessage());

@@ -11,7 +11,10 @@ import java.util.function.Predicate;
  * position. Used by one thread.
  */
 final class IndexedOutput {
-  /** The minimum distance between checkpoints, which are placed at frame boundaries. */
+  /**
+   * The minimum number of output bytes between two index checkpoints. A checkpoint always lies
+   * between two records of the output file.
+   */
   static final int STRIDE_BYTES = 128 * 1024;
 
   private static final int READ_AHEAD_BYTES = 16 * 1024;

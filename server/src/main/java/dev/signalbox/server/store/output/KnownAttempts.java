@@ -80,7 +80,8 @@ public final class KnownAttempts {
                     && attempt.startedMs() > 0
                     && !Adoption.isHandedOver(attempt))
         .map(attempt -> attempt.worker().value())
-        // Only servers (id prefix "n") lose output. Separate workers ("w") stream theirs.
+        // Consider only attempts that ran on a server (id prefix "n") that has left the cluster. A
+        // separate worker (prefix "w") streams its output to a server, so its departure loses none.
         .filter(
             id ->
                 id.startsWith("n")

@@ -211,7 +211,8 @@ final class LineSplitter {
       if (!line(stream, body.range(at, lineFeed), base, lineFeed < body.to(), sink)) {
         return false;
       }
-      // The first line may have started in an earlier write, so only later ones can be skipped.
+      // Lines that the sink does not want are just counted in bulk. The chunk's first line must be
+      // processed normally first, because it may continue a line from an earlier chunk.
       boolean skip = at == body.from() && lineFeed < firstWanted;
       at = skip ? count(stream, body.range(lineFeed + 1, firstWanted), base) : lineFeed + 1;
     }

@@ -75,7 +75,7 @@ public final class LocalOutputs {
         Thread.sleep(INDEX_PAUSE_MS);
       } while (!indexing.remove(output, false));
     } catch (IOException e) {
-      // Queries work without the index, and trigger indexing again.
+      // An indexing failure is harmless: queries work without the index, and start indexing again.
       indexing.remove(output);
       LOG.debug("event=output-not-indexed run={} reason=\"{}\"", output.run(), e.toString());
     } catch (InterruptedException e) {
@@ -83,7 +83,7 @@ public final class LocalOutputs {
     }
   }
 
-  /** A missing file is an empty output. */
+  /** Answers a query from this server's copy of the output. A missing file counts as empty. */
   public QueryOutputResponse query(QueryOutputRequest request) throws IOException {
     return query(request, open(Output.of(request)));
   }
@@ -165,7 +165,7 @@ public final class LocalOutputs {
         .build();
   }
 
-  /** A missing file is an empty output. */
+  /** Opens this server's complete or partial copy of an output, or an empty file if it has none. */
   ReadableFile open(Output output) throws IOException {
     // Check "own" twice, because a partial copy may be completed and moved there at any time.
     for (OutputStore store : List.of(own, parts, own)) {

@@ -19,8 +19,8 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /**
- * Answers one ReadLog request. Frames can only be read forwards, so both directions scan ranges of
- * positions, and reading backwards takes the ranges in reverse order.
+ * Answers one ReadLog request. An output file can only be parsed forwards, so reading backwards
+ * scans one byte range at a time, starting with the last range.
  */
 final class LogWindows {
   private static final int DEFAULT_LINES = 200;
@@ -144,7 +144,8 @@ final class LogWindows {
         return new Window(lines, lines.getFirst().piece().position(), before);
       }
       at = start == 0 ? 0 : output.skipBackwards(start, tracks);
-      // Without a search, look for one more line: it cheaply shows whether earlier lines exist.
+      // A search stops as soon as it has enough lines. A plain read goes on to find one more, which
+      // cheaply shows whether earlier lines exist.
       if ((lines.size() == count && !search.isEmpty()) || mustStop(lines)) {
         break;
       }
@@ -220,7 +221,8 @@ final class LogWindows {
       if (piece.position() >= end) {
         return false;
       }
-      // A search must not hide that a part of the log is missing.
+      // A notice at the end of the output says that part of the log is missing. Return it even if
+      // it does not match the search or the requested streams.
       boolean reportsLoss =
           piece.position() >= output.end().offset() && piece.track() == Track.NOTICE;
       if (!reportsLoss && !(tracks.contains(piece.track()) && search.matches(piece.text()))) {

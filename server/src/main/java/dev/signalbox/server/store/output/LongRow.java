@@ -54,7 +54,10 @@ final class LongRow {
     return Optional.of(new Located(FrameCodec.rows(packed), next));
   }
 
-  /** Reads a piece. Returns false if the row is incomplete, which the first piece usually shows. */
+  /**
+   * Appends one piece to the row. Returns false if the file does not contain the whole row yet.
+   * That is usually known at the first piece, which states the row's total size.
+   */
   private boolean take(ByteReader beginning, long at, long end) throws IOException {
     int place = beginning.count(FrameCodec.ROW_BYTES_MAX);
     int total = beginning.count(FrameCodec.ROW_BYTES_MAX);

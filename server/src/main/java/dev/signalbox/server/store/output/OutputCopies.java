@@ -79,7 +79,8 @@ final class OutputCopies {
       if (size >= 0) {
         return own;
       }
-      // Read before creating the file, because the output may have moved to the bucket.
+      // Fetch the first chunk before creating the local file. The read throws if the output has
+      // moved to the bucket, and that must not leave an empty file behind.
       Piece piece =
           source.read(
               Math.max(0, parts.size(output.run(), output.task(), output.attempt())), PIECE_BYTES);

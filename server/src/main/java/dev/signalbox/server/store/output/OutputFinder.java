@@ -69,7 +69,8 @@ final class OutputFinder {
   }
 
   /**
-   * Returns an open file, because its path may be gone a moment later. Empty if there is no output.
+   * Opens an output, wherever it is stored; empty if there is none. Returns an open file instead of
+   * a path, because the file may be moved or deleted at any time.
    */
   Optional<ReadableFile> open(Output output, long until) throws IOException {
     Optional<ReadableFile> here = own.open(output);
@@ -86,7 +87,7 @@ final class OutputFinder {
       return Optional.empty();
     }
     if (!attempt.state().terminal() && replica.workers().find(attempt.worker()).isPresent()) {
-      // The worker streams the output to this server.
+      // The running attempt's worker is connected to this server, so the local file is current.
       return Optional.of(local.open(output));
     }
     Optional<ArchivedOutput> recent = attempts.recentlyArchived(output);
@@ -194,7 +195,8 @@ final class OutputFinder {
       return replies.result().get();
     }
     if (!attempt.state().terminal() || attempt.state() == AttemptState.LOST) {
-      // More may come when the server is back, but readers do not wait for a lost attempt.
+      // No server returned more data. For a running or lost attempt that is not an error: more may
+      // appear when its server is back, but readers should not have to wait for that.
       return new Piece(new byte[0], false);
     }
     throw new NotOnServers(replies.failures().isEmpty());
@@ -211,7 +213,8 @@ final class OutputFinder {
     if (here.isEmpty() && (!ranHere || known.filter(attempts::mayHaveMoved).isPresent())) {
       return part(request);
     }
-    // An attempt that this replica does not know yet may still have more output.
+    // If this server does not know the attempt yet, it may still be running, so do not report its
+    // output as complete.
     boolean ended = known.filter(a -> !ranHere || a.state().terminal()).isPresent();
     try (ReadableFile file = here.orElseGet(ReadableFile::empty)) {
       byte[] data = file.readAtMost(request.getOffset(), request.getBytesMax());

@@ -17,7 +17,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Moves this server's outputs to the bucket. The files are the only record of what is left to do.
+ * Moves this server's output files to the bucket. It keeps no queue: any file that is still on disk
+ * has yet to be moved.
  */
 public final class OutputMover {
   private final OutputStore own;
@@ -58,7 +59,10 @@ public final class OutputMover {
     return moves;
   }
 
-  /** Uploads unless the bucket's copy is at least as long; a power loss may have truncated it. */
+  /**
+   * Uploads the output, and deletes the local files. Skips the upload if the bucket's copy is at
+   * least as long. That copy can be shorter if it came from a file truncated by a power loss.
+   */
   private long move(Output output, String stem, OwnDirectory to) throws IOException {
     long archivedBytes = to.version(stem);
     long uploaded = 0;

@@ -15,7 +15,10 @@ public record OutputReplication(OtherServers others, ClusterOutput outputs, Exec
     outputs.grown(key, bytes);
   }
 
-  /** Never completes if the server stops first. After its restart it copies and reports again. */
+  /**
+   * Completes once a second server has the output. If this server stops first, the stage never
+   * completes; the copy and the report of the attempt's end are repeated after the restart.
+   */
   @Override
   public CompletionStage<Void> copied(AttemptKey key, long bytes) {
     grown(key, bytes);

@@ -38,7 +38,10 @@ public interface OutputSource {
     throw new UnsupportedOperationException("this output can only be read in order");
   }
 
-  /** Whether the run's attempts are flagged as silent when they produce no output. */
+  /**
+   * Whether the run's attempts record that they produced no output. Only then does a missing output
+   * file prove that output was lost.
+   */
   default boolean recordsSilence(RunId run) {
     return true;
   }

@@ -255,7 +255,7 @@ public final class OutputStore implements OutputSource {
         createdGroups.remove(group);
         Files.deleteIfExists(directory);
       } catch (DirectoryNotEmptyException e) {
-        // The directory is deleted later, with its remaining runs.
+        // The directory still has other runs' files, and is deleted when those expire.
         return;
       }
     }

@@ -94,7 +94,8 @@ final class DispatchedCall<A, B> extends SimpleForwardingServerCall<A, B> {
       return;
     }
     closed = true;
-    // Mark errors as stale too, because "not found" can be out of date.
+    // If this server's state may be behind the leader's, flag errors as stale too, because even
+    // "not found" can be out of date.
     if (!headersSent && call.stale()) {
       if (status.getCode() == Status.Code.NOT_FOUND) {
         sendHeaders(new Metadata());
@@ -156,7 +157,8 @@ final class DispatchedCall<A, B> extends SimpleForwardingServerCall<A, B> {
 
       @Override
       public void onComplete() {
-        // gRPC closes a call itself if its handler throws.
+        // If the handler threw, gRPC closed the call without going through close() above, so record
+        // its end here.
         call.end(Status.Code.UNKNOWN);
         if (wasInterrupted()) {
           super.onCancel();

@@ -13,7 +13,8 @@ final class HeldCall<A> extends ServerCall.Listener<A> {
   private ServerCall.@Nullable Listener<A> handler;
 
   void begin(Supplier<ServerCall.Listener<A>> start) {
-    // The call's first message may arrive before start.get() returns.
+    // Events that arrive during start.get(), such as the first message, are queued and replayed
+    // below.
     ServerCall.Listener<A> started = start.get();
     synchronized (this) {
       for (var event = early.poll(); event != null; event = early.poll()) {

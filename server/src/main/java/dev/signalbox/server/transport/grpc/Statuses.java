@@ -22,12 +22,14 @@ final class Statuses {
       return e.getStatus();
     }
     if (failure instanceof ProgramEnded e) {
-      // A retry would fail again, so use a status that clients do not retry automatically.
+      // The program failed or was cancelled, and retrying the call would not change that. Use a
+      // status that clients do not retry automatically.
       Status status = e.cancelled() ? Status.CANCELLED : Status.FAILED_PRECONDITION;
       return status.withDescription(cut(String.valueOf(e.getMessage())));
     }
     ServiceException e = ApiErrors.from(failure);
-    // The cause is not sent. The dispatcher reads it when the call is closed.
+    // Attach the exception for the dispatcher, which reads it when the call closes. gRPC does not
+    // send a status's cause to the client.
     return ServiceException.grpc(e.status())
         .toStatus()
         .withDescription(cut(String.valueOf(e.getMessage())))

@@ -70,7 +70,8 @@ record TlsDetection(ServerTls tls) implements InternalProtocolNegotiator.Protoco
     public void channelRead(ChannelHandlerContext context, Object message) {
       ByteBuf bytes = (ByteBuf) message;
       if (bytes.isReadable()) {
-        // Without a certificate, the plaintext answer tells a TLS client what is wrong.
+        // If TLS is off, answer even a TLS handshake in plaintext, so that the client can tell that
+        // this server does not use TLS.
         if (bytes.getByte(bytes.readerIndex()) == TLS_HANDSHAKE && tls.isOn()) {
           context.pipeline().addAfter(context.name(), null, new ServerName(grpc, start));
         } else {

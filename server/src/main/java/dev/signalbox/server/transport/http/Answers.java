@@ -34,7 +34,7 @@ final class Answers {
     if (e.status() == ErrorCode.Status.UNAUTHENTICATED
         || e.status() == ErrorCode.Status.FORBIDDEN
         || e.retryAfterMs() > 0) {
-      // These errors occur before the request body is read.
+      // These errors occur before the request body is read, so discard the body.
       response.skipBody();
     }
     if (e.status() == ErrorCode.Status.UNAUTHENTICATED) {

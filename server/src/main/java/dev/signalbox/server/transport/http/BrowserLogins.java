@@ -90,7 +90,8 @@ record BrowserLogins(Answers answers) {
       if (usesCookie(exchange)) {
         throw invalid("a login needs the header \"Authorization: Bearer TOKEN\"");
       }
-      // Only the origin tells what the browser uses: a proxy may have terminated TLS.
+      // Check for HTTPS in the Origin header, not on this connection, because a proxy may have
+      // terminated TLS.
       if (call.caller().kind() == Caller.Kind.USER
           && exchange.header("Origin").filter(INSECURE_ORIGIN.asMatchPredicate()).isPresent()) {
         throw invalid("a browser can log in only over HTTPS; open this page with https://");

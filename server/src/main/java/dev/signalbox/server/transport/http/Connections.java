@@ -190,7 +190,8 @@ final class Connections implements AutoCloseable {
      */
     private synchronized void readable() {
       Presence client = waiting;
-      // With TLS, the only data that arrives while a call waits is the client's closing record.
+      // On a plain connection, pending data means that the client is still there. With TLS, the
+      // only data that arrives during a waiting call is close_notify, so it counts as a disconnect.
       if (client == null || (!(endPoint instanceof EndPoint.Wrapper) && hasData())) {
         unwatch();
       } else if (seenEmpty) {

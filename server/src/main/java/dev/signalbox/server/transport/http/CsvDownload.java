@@ -51,6 +51,6 @@ final class CsvDownload implements Handler.Sink<ExportChunk> {
 
   @Override
   public void awaitReady() {
-    // Writes block until they are sent.
+    // Nothing to wait for: put() blocks until its data is sent.
   }
 }

@@ -59,7 +59,7 @@ final class EventStream {
         write(out, ApiErrors.from(e));
         break;
       }
-      // Read the flag first, so that the page can be garbage-collected during the write.
+      // Read getEnd() before writing, so that the page can be garbage-collected during the write.
       end = page.getEnd();
       write(out, page, printed);
       if (client.left()) {

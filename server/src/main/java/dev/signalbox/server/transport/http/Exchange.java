@@ -29,7 +29,10 @@ import org.jspecify.annotations.Nullable;
 
 /** One request and its response, with blocking I/O. Used by the request's own thread. */
 final class Exchange {
-  /** The JDK copies each write into a direct buffer of the same size. */
+  /**
+   * Large bodies are written in slices of this size, because the JDK copies each write into an
+   * equally large direct buffer.
+   */
   private static final int WRITE_BYTES_MAX = 64 * 1024;
 
   /** The response cannot be completed, so the connection must be closed. */
@@ -252,7 +255,7 @@ final class Exchange {
 
   /** Closes the connection so that the client sees an error. */
   void abort() {
-    // In HTTP/1.0 an orderly close marks the end of the body.
+    // For HTTP/1.0, send a TCP reset, because an orderly close would look like the end of the body.
     connection.close(request.getConnectionMetaData().getHttpVersion() == HttpVersion.HTTP_1_0);
   }
 }

@@ -33,8 +33,8 @@ final class HttpsDetection extends SslContextFactory.Server {
     return new DetectorConnectionFactory(https) {
       @Override
       public Connection newConnection(Connector connector, EndPoint endPoint) {
-        // Skip detection without TLS: after it, Jetty may drop a half-closed connection before
-        // sending a 400.
+        // If TLS is off, bypass Jetty's protocol detection. With detection, Jetty may drop a
+        // half-closed connection before it has sent a 400 response.
         return tls.isOn()
             ? super.newConnection(connector, endPoint)
             : connector

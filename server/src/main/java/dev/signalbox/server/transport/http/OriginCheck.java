@@ -39,7 +39,7 @@ final class OriginCheck {
   void check(Exchange request, boolean linkable) {
     // Only HTTP/1.0 clients, such as health checks, can omit Host. Browsers never do.
     Optional<String> host = request.header("Host");
-    // With TLS, DNS rebinding already fails at the handshake.
+    // Check Host only on plaintext connections: with TLS, DNS rebinding fails at the handshake.
     if (!request.peer().encrypted() && host.isPresent() && !isOurs(host.get())) {
       throw rejected(
           "Host", host.get(), "use an IP address, or add the name to the setting http-hosts");
@@ -77,7 +77,10 @@ final class OriginCheck {
     return host.equals("localhost") || names.contains(host) || IP_ADDRESS.matcher(host).matches();
   }
 
-  /** A proxy may terminate TLS, and may replace the Host header with its upstream's name. */
+  /**
+   * Whether the Origin is this server's. Ignores the scheme, because a proxy may terminate TLS.
+   * Also accepts the configured names, because a proxy may rewrite the Host header.
+   */
   private boolean isSameOrigin(String origin, String host) {
     String authority = origin.replaceFirst("^https?://", "");
     return !authority.equals(origin) && (authority.equals(host) || names.contains(authority));

@@ -80,7 +80,8 @@ final class PrintedPage implements Sizing {
       Message.Builder rest, String name, List<? extends Message> sized, OutputStream page)
       throws IOException {
     String frame = answers.json(rest);
-    // This cannot match inside a string value, where the quotes would be escaped.
+    // Find the empty JSON array, and splice the printed items into it. The search cannot match
+    // inside a string value, where the quotes would be escaped.
     int at = frame.indexOf("\"" + name + "\":[]") + name.length() + 4;
     page.write(utf8(frame.substring(0, at)));
     for (int i = 0; i < sized.size(); i++) {

@@ -180,7 +180,8 @@ final class RestBinding {
       chunks = reading.next(client);
     }
     if (client.left()) {
-      // This format has no keep-alive message to test whether the client is still reading.
+      // Treat a client that has closed its side as gone. Unlike server-sent events, a plain log
+      // stream has no keep-alive message with which to test whether it is still reading.
       throw new Exchange.Aborted("the client has left");
     }
     out.close();
@@ -207,7 +208,7 @@ final class RestBinding {
               URLEncoder.encode(path.substring(path.lastIndexOf('/') + 1), StandardCharsets.UTF_8)
                   .replace("+", "%20")
                   .replace("*", "%2A");
-          // A browser must never render what a task has written.
+          // Force a download: a task wrote this file, so a browser must never render it as a page.
           exchange.setHeader("Content-Type", Answer.BYTES);
           exchange.setHeader("X-Content-Type-Options", "nosniff");
           exchange.setHeader(

@@ -21,7 +21,10 @@ final class WebhookBodies {
 
   private final int bytesMax;
 
-  /** Bytes received per upload, oldest first. Running a key closes that upload's connection. */
+  /**
+   * The bytes received for each upload, oldest first. Each key is an action that closes that
+   * upload's connection.
+   */
   private final LinkedHashMap<Runnable, Integer> uploads = new LinkedHashMap<>();
 
   private long heldBytes;

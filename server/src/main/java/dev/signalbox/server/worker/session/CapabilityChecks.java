@@ -95,8 +95,8 @@ public final class CapabilityChecks {
   }
 
   /**
-   * Has its own lock, so that a slow disk does not delay the caller of {@link #poll}, which renews
-   * a lease.
+   * Passes the current results to the listener, which may write them to disk. Uses a separate lock,
+   * so that a slow disk cannot block {@link #poll}, whose thread also renews the worker's lease.
    */
   private void changed() {
     synchronized (onChange) {

@@ -44,7 +44,10 @@ final class RenewalPace {
     unanswered = 0;
   }
 
-  /** Resets the timeout while the server sends the worker's attempts, which precede the lease. */
+  /**
+   * Postpones {@link #timedOut} while the server is still sending the worker's assigned attempts.
+   * The lease arrives only after all of them.
+   */
   synchronized void receiving(long nowNs) {
     progressNs = nowNs;
   }

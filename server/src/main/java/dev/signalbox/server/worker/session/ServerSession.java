@@ -200,7 +200,10 @@ public final class ServerSession implements Reports, AutoCloseable {
     }
   }
 
-  /** Reports check results. The server asks until it has them all, so a lost report is resent. */
+  /**
+   * Reports which of the wanted capabilities (OS users and container engines) work on this machine.
+   * The server keeps asking until it has all results, so a lost report is sent again.
+   */
   private void reportCapabilities(List<String> wanted) {
     self.capabilities().want(wanted.stream().map(Capability::parse).toList());
     Capabilities found = self.capabilities().poll();

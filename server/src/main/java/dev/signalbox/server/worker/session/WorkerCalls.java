@@ -204,7 +204,8 @@ public final class WorkerCalls implements AutoCloseable {
     stream.setOnCancelHandler(
         () -> {
           if (session.equals(sessions.get(id.value()))) {
-            // The worker has probably exited. If not, it gets tasks again after its next renewal.
+            // The worker has probably exited, so stop assigning tasks to it. If it is still alive,
+            // it gets tasks again after its next lease renewal.
             blocking.execute(() -> cluster.leases().signOff(worker.worker(), session.build()));
           }
           end(session);
@@ -254,7 +255,7 @@ public final class WorkerCalls implements AutoCloseable {
     session
         .endNs()
         .set(System.nanoTime() + SILENT_NS_MAX + RenewalInterval.slack(interval).toNanos());
-    // Retries must not pile up at a leader that is slow.
+    // Forward one renewal per worker at a time, so that retries do not pile up at a slow leader.
     if (session.renewing().compareAndSet(false, true)) {
       blocking.execute(
           () -> {

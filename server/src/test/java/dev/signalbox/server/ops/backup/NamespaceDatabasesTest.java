@@ -15,7 +15,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Each backup starts {@code getent}. No user here has an account. */
+/**
+ * Tests backups of namespaces' databases whose OS users have no account on this machine. Slow,
+ * because each backup runs {@code getent} to look the user up.
+ */
 @Tag("slow")
 class NamespaceDatabasesTest {
   private static final String NAME = "signalbox-no-account";
@@ -37,7 +40,10 @@ class NamespaceDatabasesTest {
     return summary.build().getFailuresList();
   }
 
-  /** Uses a restored database, the only kind that can be read without switching OS users. */
+  /**
+   * Backs up a namespace's database once, and then deletes it. The database is placed as if just
+   * restored, because only then can it be read without switching OS users.
+   */
   private void backUpAndLose(String user) throws IOException {
     Files.createDirectories(temp.resolve("restored/etl"));
     Files.writeString(databases().pending("etl"), "data");

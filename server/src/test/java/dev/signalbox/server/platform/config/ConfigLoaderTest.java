@@ -379,7 +379,8 @@ class ConfigLoaderTest {
   @Test
   void theReferenceHasEveryKeyWithItsDefaultAndNoOther() throws Exception {
     Map<String, String> keys = new TreeMap<>(ConfigLoader.defaults());
-    // The keys of a NAME section depend on its URL scheme, so try both schemes.
+    // Config sections with a user-chosen NAME have different keys for https and smtp URLs, so
+    // collect the keys of both.
     for (String url : List.of("https://example.org", "smtp://example.org")) {
       Settings settings =
           new Settings(

@@ -64,7 +64,10 @@ final class DiskGateTest {
     assertThresholds(gate, total / 10, total / 50 + MIB);
   }
 
-  /** Checks both thresholds, and leaves the free space at the threshold for clients. */
+  /**
+   * Asserts that client writes are rejected below {@code clientFreeMin} free bytes, and that no
+   * write may go below {@code hardFreeMin}. Leaves the free space at {@code clientFreeMin}.
+   */
   private void assertThresholds(DiskGate gate, long clientFreeMin, long hardFreeMin) {
     usable = clientFreeMin - 1;
     later();

@@ -36,7 +36,10 @@ final class ForwarderTest {
   private int sent;
   private final Forwarder forwarder = new Forwarder(42, () -> state.level(), this::send, timers);
 
-  /** Simulates a lost response for an unknown outcome, and a rejection for any other failure. */
+  /**
+   * Fakes the call to the leader, and fails it with the next queued failure. OUTCOME_UNKNOWN
+   * applies the command first, as if only the response were lost.
+   */
   private List<CompletableFuture<Decision>> send(List<Command> commands, Origin origin) {
     sent++;
     Kind failure = failures.poll();

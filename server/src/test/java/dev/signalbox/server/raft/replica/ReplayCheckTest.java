@@ -25,7 +25,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ReplayCheckTest {
-  /** Stands for a command that the replay rejects. */
+  /**
+   * A command that changes no run. In a replayed log it takes the place of an original command, as
+   * if the replay had rejected that one.
+   */
   private static final Command DROPPED = new ClusterCommand.PassTime();
 
   private static Command submit(String name) {

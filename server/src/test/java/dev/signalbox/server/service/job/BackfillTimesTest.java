@@ -19,7 +19,10 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** {@link FakeReplica}'s clock starts at the epoch, so time windows are shifted to follow it. */
+/**
+ * Tests which scheduled times a backfill chooses. {@link FakeReplica}'s clock starts at the epoch,
+ * so the tests use dates in January 1970, and shift data windows forward to lie after it.
+ */
 final class BackfillTimesTest {
   private static final String DAY = "window: {size: 1d, shift: 1d}";
 

@@ -203,7 +203,8 @@ final class JobServiceTest {
         .contains("needs the parameter \"day\"");
     assertThat(rejected(files("main", main.formatted("dya: '${params.d}'"))).text())
         .contains("needs the parameter \"day\"");
-    // References are checked at run time. A job in the same apply overrides its registered version.
+    // A value given as a reference is accepted, because it can be checked only at run time. In the
+    // second apply, "main" is checked against the new "part", not the registered one.
     assertThat(apply(files("main", main.formatted("day: '${params.d}'"))).getChangesCount())
         .isOne();
     String changed = "{params: {dya: {type: text}}, script: x}";

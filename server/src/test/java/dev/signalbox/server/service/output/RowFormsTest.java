@@ -62,7 +62,8 @@ final class RowFormsTest {
   void anArrowPageThatSharesBuffersEqualsACopiedOne() throws Exception {
     Head head = stored(new Frame.Head(1, List.of(new Frame.Column("c", "", "ANY")))).getHead();
     List<Response> page = new ArrayList<>();
-    // Include row-encoded data, which is converted by one builder that reuses its arrays.
+    // Mix plain rows with column batches. Plain rows are converted in reused arrays, which the
+    // Arrow page must copy instead of sharing.
     for (String letter : List.of("a", "b", "c")) {
       List<List<Value>> rows = Collections.nCopies(500, List.of(Value.Text.of(letter.repeat(5))));
       page.add(stored(new Frame.Rows(rows)));

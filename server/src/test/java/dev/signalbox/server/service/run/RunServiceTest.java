@@ -328,7 +328,8 @@ final class RunServiceTest {
             waiting.completeExceptionally(e);
           }
         });
-    // The call reads the run twice: before and after it registers its listener.
+    // Wait until the background fetch is waiting. It reads the run twice: before and after it
+    // registers its listener.
     while (engine.fetches.get() < before + 2) {
       Thread.onSpinWait();
     }
@@ -366,7 +367,8 @@ final class RunServiceTest {
         new FutureTask<>(
             () -> service.fetches().fetch(CALLER, request, new Presence(), Sizing.PROTOBUF));
     Thread.startVirtualThread(waiting);
-    // Each renewal is a fetch from the replica, and nothing else wakes the call.
+    // Wait for several lease renewals. Each one increments the fetch counter, and nothing else
+    // wakes the waiting call.
     while (engine.fetches.get() <= 6) {
       assertThat(waiting).isNotDone();
       Thread.sleep(5);

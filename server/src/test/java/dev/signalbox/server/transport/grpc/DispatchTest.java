@@ -156,7 +156,8 @@ final class DispatchTest extends GrpcFixture {
     var held =
         ArmadaGrpc.newFutureStub(channel)
             .listJobSets(ListArmadaJobSetsRequest.getDefaultInstance());
-    // This call follows the Armada call on the same connection.
+    // This call uses the same connection, so its rejection shows that the earlier Armada call has
+    // reached the server too.
     assertThatThrownBy(() -> runs.run(request("j").build())).hasMessageContaining("SB-NODE-503");
     assertThat(calls.next()).endsWith("Signalbox/Run grpc anonymous job[] UNAVAILABLE");
     assertThat(held.isDone()).isFalse();

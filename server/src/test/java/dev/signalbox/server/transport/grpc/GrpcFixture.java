@@ -34,7 +34,7 @@ import org.junit.jupiter.api.AfterEach;
  * A real gRPC server backed by a fake replica, and a channel to it. It rejects users' calls until
  * the test opens the gate.
  */
-@SuppressWarnings("this-escape") // See registerMore.
+@SuppressWarnings("this-escape") // Field initializers call the overridable registerMore.
 public abstract class GrpcFixture {
   protected static final RunId FIRST = new RunId(1);
 
@@ -62,7 +62,7 @@ public abstract class GrpcFixture {
     }
   }
 
-  /** Runs before the fields of a subclass are set. */
+  /** Lets a subclass register more operations. Runs before the subclass's fields are set. */
   protected void registerMore(OperationTable table, Services service) {}
 
   protected static ManagedChannel channel(GrpcServer to) {

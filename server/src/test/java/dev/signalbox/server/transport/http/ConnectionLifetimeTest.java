@@ -167,7 +167,10 @@ final class ConnectionLifetimeTest {
     return "{\"token\":\"" + after + "\",\"wait\":\"" + wait + "\"}";
   }
 
-  /** Waits for this many pending fetches. Only a detected disconnect ends one in time. */
+  /**
+   * Waits until exactly this many fetches are waiting on the server. They wait longer than the
+   * test's timeout, so the count drops only if the server detects a disconnect.
+   */
   private void awaitListeners(int count) throws InterruptedException {
     while (http.engine.wakeups().listeners() != count) {
       Thread.sleep(1);

@@ -9,7 +9,10 @@ import org.junit.jupiter.api.Test;
 final class WebSizeTest {
   private static final int SCRIPT_BYTES_MAX = 100_000;
 
-  /** UiFrameTest checks that the first page loads no other scripts. */
+  /**
+   * Measures only the scripts named in index.html. UiFrameTest checks that the first page loads no
+   * others.
+   */
   @Test
   void theCompressedScriptsOfTheFirstPageFitTheirBudget() {
     WebFiles files = WebFiles.load();

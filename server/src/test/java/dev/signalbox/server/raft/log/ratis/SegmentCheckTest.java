@@ -88,7 +88,8 @@ final class SegmentCheckTest {
   void lastRecordWithAZeroedTailIsDropped() throws Exception {
     int last = bounds.get(20);
     for (int from = last + 1; from < whole.length; from++) {
-      // Add preallocated space too. A record that really ends in zeros is still intact.
+      // Zero the record's tail, and append zeros as preallocation does. If the tail was all zeros
+      // anyway, the record is intact and must be kept.
       byte[] torn = Arrays.copyOf(whole, whole.length + 4096);
       Arrays.fill(torn, from, whole.length, (byte) 0);
       boolean same = Arrays.equals(torn, Arrays.copyOf(whole, torn.length));
@@ -153,7 +154,8 @@ final class SegmentCheckTest {
     }
     Path open = LogFixture.current(config).resolve("log_inprogress_21");
     byte[] file = Files.readAllBytes(open);
-    // Records: configuration, 21..25. None of 22..25 proves that 22 was durable.
+    // The file holds a configuration record, then entries 21..25. Corrupt entry 22: no later entry
+    // proves that it was synced, so this counts as a torn write and the log ends at 21.
     file[bounds(file).get(2) + 40] ^= 1;
     Files.write(open, file);
     assertOpensWith(21);
@@ -183,7 +185,7 @@ final class SegmentCheckTest {
   @Test
   void gapLeftByAnInterruptedPurgeIsNoDamage() throws Exception {
     open(config, SumApplier.withoutSnapshots()).close();
-    // This shutdown takes a snapshot that covers the gap.
+    // This shutdown takes a snapshot, which covers the segment that is deleted next.
     open(config, new SumApplier()).close();
     Files.delete(LogFixture.current(config).resolve("log_21-21"));
     assertOpensWith(20);
