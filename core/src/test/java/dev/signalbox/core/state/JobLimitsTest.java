@@ -142,8 +142,8 @@ class JobLimitsTest {
     story.ended(new RunId(1), 0, AttemptState.CANCELLED);
     fill();
     assertThat(running()).containsExactly(2L, 3L);
-    // Each submission cancels the previous run with its key. A run that is still queued ends
-    // immediately.
+    // At the limit, each submission cancels the oldest run with its key. The third one cancels r4,
+    // which is still queued and so ends immediately.
     story.submit(of(job, "x"));
     story.submit(of(job, "x"));
     story.submit(of(job, "x"));

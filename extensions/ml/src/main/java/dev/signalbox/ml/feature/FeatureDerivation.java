@@ -24,7 +24,7 @@ public final class FeatureDerivation {
   /** A text column with more values is probably an identifier, and needs a COLUMN clause. */
   private static final int AUTOMATIC_CATEGORIES_MAX = 1_000;
 
-  /** The fewest rows at which a column of distinct values is taken for an identifier. */
+  /** The fewest rows for the warning that a column of unique values may be an identifier. */
   private static final int IDENTIFIER_ROWS_MIN = 20;
 
   /** Text such as $1,200, 15% or 31/12/2024. */
