@@ -25,7 +25,10 @@ import java.util.function.Function;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/** A decoder throws nothing but {@link MalformedException}, and what it accepts can be stored. */
+/**
+ * Fuzz checks for the binary codecs. A decoder may throw only {@link MalformedException}, and any
+ * value that it accepts must be encodable again.
+ */
 final class CodecChecks {
   static final int MAC_BYTES = 16;
   static final String TOKEN_PREFIX = "sb1_";

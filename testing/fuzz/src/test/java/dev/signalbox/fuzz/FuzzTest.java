@@ -77,7 +77,8 @@ class FuzzTest {
     List<String> lines = Files.readAllLines(log, StandardCharsets.ISO_8859_1);
     List<String> report = lines.stream().filter(line -> !line.matches("(INFO:|#\\d).*")).toList();
     assertThat(jazzer.exitValue()).as("%s:%n%s", log, String.join("\n", report)).isZero();
-    // Jazzer goes on without coverage if it cannot read our class files.
+    // If Jazzer cannot read our class files, it still succeeds but fuzzes without coverage
+    // guidance. Check its log to confirm that it instrumented them.
     assertThat(lines)
         .anyMatch(line -> line.matches("INFO: Instrumented dev\\.signalbox\\.(?!fuzz).*"))
         .noneMatch(line -> line.contains("Failed to instrument"))

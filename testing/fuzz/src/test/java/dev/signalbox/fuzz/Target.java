@@ -17,11 +17,11 @@ enum Target {
   ENTRY(CodecChecks::entry, CodecSeeds::entries),
   SNAPSHOT(CodecChecks::snapshot, CodecSeeds::snapshots);
 
-  // A reference to a static method has no state.
+  // The field holds a reference to a static method, so it is immutable despite its type.
   @SuppressWarnings("ImmutableEnumChecker")
   private final Consumer<byte[]> check;
 
-  // A reference to a static method has no state.
+  // The field holds a reference to a static method, so it is immutable despite its type.
   @SuppressWarnings("ImmutableEnumChecker")
   private final Supplier<List<byte[]>> seeds;
 

@@ -33,7 +33,7 @@ import java.util.Map;
 
 /** What must hold for the parsers of text, whatever the input. */
 final class TextChecks {
-  /** The day before the clocks change in Berlin. */
+  /** The current time for the cron checks: the day before daylight saving time starts in Berlin. */
   private static final long NOW_MS = Instant.parse("2026-03-28T12:00:00Z").toEpochMilli();
 
   private TextChecks() {}
@@ -89,7 +89,10 @@ final class TextChecks {
     }
   }
 
-  /** Each imported job is a valid job file. The length of the input selects the format. */
+  /**
+   * Imports the input as a crontab, and checks that each resulting job file is valid. The length of
+   * the input selects the crontab format.
+   */
   static void crontab(byte[] input) {
     var machine = new Crontab.Machine("UTC", "/home/a", Map.of("ann", "/home/ann"), name -> false);
     Crontab.Format[] formats = Crontab.Format.values();

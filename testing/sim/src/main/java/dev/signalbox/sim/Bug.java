@@ -6,11 +6,14 @@ import java.util.Optional;
 /** Bugs that can be injected around the simulated server, to prove that the checkers find them. */
 public enum Bug {
   NONE,
-  /** A stale report counts for whatever attempt of the task is live now. */
+  /** A late report from an earlier attempt of a task is applied to the task's current attempt. */
   FENCE_OFF,
   /** The log applies, and so acknowledges, an entry before it is durable. */
   ACK_BEFORE_COMMIT,
-  /** The executor forgets an attempt when it ends, not when its end is recorded. */
+  /**
+   * The engine discards an attempt's outcome as soon as the attempt ends, before the server has
+   * recorded it in the log.
+   */
   FORGET_EARLY,
   /** The run history stores runs a second time when the log is replayed. */
   HISTORY_REPLAYED,

@@ -249,7 +249,8 @@ final class Checker implements SimLog.Witness {
           queue.name(),
           " runs ",
           queue.running());
-      // Fair share does not apply with quotas, because a namespace at its quota is skipped.
+      // Skip the fairness and job limit checks in the quota workload. The scheduler rightly passes
+      // over a namespace that is at its quota, which would look like starvation.
       if (workload != Workload.QUOTAS) {
         limits.begun(
             run, reference.runs().values().stream().filter(r -> !reference.held(r)).toList());
@@ -414,7 +415,10 @@ final class Checker implements SimLog.Witness {
     return text.toString();
   }
 
-  /** Clears PREDATES_LEVEL_5, which a cluster upgrade sets on live runs. */
+  /**
+   * Clears the PREDATES_LEVEL_5 flag. A cluster upgrade sets it on unfinished runs, so it must be
+   * ignored when a stored submission is compared with the one that the client sent.
+   */
   private static Submission unmarked(Submission run) {
     return run.withFormOf(run.spec().with(TaskOption.PREDATES_LEVEL_5, false));
   }

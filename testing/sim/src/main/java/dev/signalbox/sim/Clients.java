@@ -108,7 +108,10 @@ final class Clients {
     }
   }
 
-  /** Each value is unique, so the checker sees one that is applied twice. */
+  /**
+   * Sets a cluster variable to a value never used before, so that the checker can detect a write
+   * that is applied twice.
+   */
   private void setVariable() {
     String value = Integer.toString(writes++);
     var _ =

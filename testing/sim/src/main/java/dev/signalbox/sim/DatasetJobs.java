@@ -86,7 +86,8 @@ final class DatasetJobs {
     }
     return "on: {%s%s}\n".formatted(condition, maybe(0.3, ", windows: false"))
         + (index == 1 ? "concurrency: {at-most: 2}\n" : "")
-        // A run whose only task is skipped ends in the command that starts it.
+        // The false condition sometimes skips the only task. That covers runs that start and end
+        // within one state machine command.
         + "tasks: {use: {%s, produces: [out%s]%s}}\n"
             .formatted(program(), index, maybe(0.1, ", if: 1 > 2"));
   }

@@ -80,7 +80,8 @@ final class DatasetRules {
     if (decision instanceof Decision.Existing) {
       cases.add("repeated request");
     }
-    // A repeated forwarded command is accepted without events.
+    // Ignore commands that changed nothing: those not accepted, and duplicates that a follower
+    // forwarded to the leader again, which are accepted without events.
     if (!(decision instanceof Decision.Accepted accepted) || accepted.events().isEmpty()) {
       return;
     }

@@ -161,7 +161,8 @@ final class DatasetTriggerRules {
           " has an update that is not pending for its window: ",
           id);
     }
-    // A run lists a limited number of updates, and only counts the rest.
+    // A run lists only a limited number of the dataset updates that triggered it, and counts the
+    // rest as omitted. That count must match the updates that the model still has pending.
     int omitted = Math.toIntExact(facts.omitted());
     List<Update> unlisted =
         subscriber.pending.stream()

@@ -133,7 +133,8 @@ final class FlowClients {
   }
 
   private void answer(Run run, String task) {
-    // Some approvals stay open through all faults.
+    // Leave the approvals of every fourth run unanswered until fault injection ends, to test that
+    // pending approvals survive faults.
     if (world.faultsOn() && run.id().value() % 4 == 0) {
       return;
     }

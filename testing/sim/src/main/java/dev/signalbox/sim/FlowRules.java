@@ -56,7 +56,10 @@ final class FlowRules {
   private final Map<Ref, AnswerApproval> answers = new HashMap<>();
   private final List<AnswerApproval> acknowledged = new ArrayList<>();
 
-  /** Runs that no client submitted, and that no task has yet reported as started by it. */
+  /**
+   * The ids of runs that a task must have started, because no client submitted them. An id is
+   * removed when that task reports it in its outputs.
+   */
   private final Set<String> unclaimed = new TreeSet<>();
 
   FlowRules(Function<RunId, Run> runs) {
@@ -86,7 +89,8 @@ final class FlowRules {
   }
 
   void applied(Command entry, Decision decision) {
-    // A forwarded command that is sent again only gets its first result.
+    // Skip a command that a follower has forwarded to the leader before. The state machine does not
+    // apply it again, and only returns the earlier result.
     if (entry instanceof Command.Forwarded sent
         && !forwarded.add(sent.sender() + " " + sent.sequence())) {
       return;
@@ -255,8 +259,9 @@ final class FlowRules {
   }
 
   /**
-   * The approvals that must succeed before the task runs. The search stops at tasks whose result a
-   * user has set, because their approvals were checked then.
+   * Returns the upstream approval tasks that must succeed before this task runs. The search stops
+   * at tasks whose result a user set manually, because their approvals were checked when the result
+   * was set.
    */
   private Stream<Ref> guards(Ref ref) {
     return spec(ref).when().rule() != TriggerRule.ALL_SUCCEEDED || marked.contains(ref)

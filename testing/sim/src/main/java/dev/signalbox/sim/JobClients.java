@@ -189,13 +189,15 @@ final class JobClients {
   }
 
   /**
-   * Adds random trigger rules and task timeouts. Only its own timeout can stop a task with the rule
-   * ALWAYS, or a task of a nested job.
+   * Gives the job's tasks random trigger rules. It also adds task timeouts so that the run ends,
+   * because only the task's own timeout can stop a task with the rule ALWAYS, or a task of a nested
+   * job.
    */
   private JobSpec withRandomTriggerRules(JobSpec spec) {
     List<TaskSpec> tasks = new ArrayList<>();
     for (TaskSpec task : spec.tasks()) {
-      // More rules here would change what existing seeds do. FlowJobs has all of them.
+      // Pick from a subset of the trigger rules, because a larger choice would change the
+      // simulation of every existing seed. FlowJobs covers all rules.
       TriggerRule rule =
           world.pick(List.copyOf(EnumSet.range(TriggerRule.ALL_SUCCEEDED, TriggerRule.ALWAYS)));
       if (task.action() instanceof Action.JobCall) {

@@ -37,7 +37,10 @@ public final class Main {
   private boolean verbose;
   private boolean cluster;
 
-  /** The option that selects a simulation of the state machine alone, or empty. */
+  /**
+   * The option from {@link #MODELS} that was given, or empty. These options simulate only the state
+   * machine, without servers.
+   */
   private String model = "";
 
   private Workload workload = Workload.RUNS;

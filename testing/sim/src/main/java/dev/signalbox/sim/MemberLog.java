@@ -189,7 +189,7 @@ final class MemberLog implements Log, Group {
             });
   }
 
-  // ---- views ---------------------------------------------------------------------------------
+  // ---- leadership and membership ----
 
   @Override
   public boolean leading() {

@@ -31,7 +31,10 @@ final class QuotaRules {
     this.truth = truth;
   }
 
-  /** The limits that were reached. */
+  /**
+   * Returns the names of the limits that this simulation reached, so that tests can verify
+   * coverage.
+   */
   Set<String> cases() {
     return cases;
   }

@@ -107,7 +107,8 @@ final class RunInvariants {
     List<Change> old = before.changes();
     boolean kept =
         after.changes().size() >= old.size() && after.tasks().size() >= before.tasks().size();
-    // Both versions share their elements, so the identity check in Objects.equals is fast.
+    // This loop is cheap: the old and new lists hold the same Change instances, so Objects.equals
+    // returns at its identity check.
     for (int i = 0; kept && i < old.size(); i++) {
       kept = Objects.equals(old.get(i), after.changes().get(i));
     }
@@ -243,7 +244,8 @@ final class RunInvariants {
    */
   private void timedOut(AttemptKey key, long timeoutMs) {
     long assigned = assignedNs.getOrDefault(key, 0L);
-    // Skip the check after a restart, because a new server process starts from the wall clock.
+    // Check only if leadership has been uninterrupted since the assignment. A restarted server
+    // initializes its time from the wall clock, so a clock jump may then shorten the timeout.
     if (leadsSinceNs >= 0 && leadsSinceNs <= assigned) {
       long ranMs = (world.nanos() - assigned) / NS_PER_MS;
       Violation.unless(
@@ -276,7 +278,7 @@ final class RunInvariants {
     }
   }
 
-  // ---- fetch leases --------------------------------------------------------------------------
+  // ---- fetch timeouts, which cancel runs that no client polls ----
 
   void leads(boolean now) {
     if (now && leadsSinceNs < 0) {

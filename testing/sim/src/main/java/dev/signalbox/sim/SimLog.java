@@ -27,7 +27,10 @@ final class SimLog implements Log {
   private static final byte[] OWN_ENTRY = {};
   private static final int GROUP_MAX = 3;
 
-  /** Only long messages or a maximum-size submission make a run this large. */
+  /**
+   * The snapshot size above which {@link Bug#LONG_RUN_UNREADABLE} makes a restore fail. Only long
+   * messages or a maximum-size submission make a run this large.
+   */
   private static final int LONG_BYTES = 64 * 1024;
 
   /** The maximum latency of an append, unless the disk is full. */
@@ -263,7 +266,8 @@ final class SimLog implements Log {
     durable.values().forEach(mine -> fail(mine, Kind.OUTCOME_UNKNOWN));
     durable.clear();
     restore();
-    // Until the entries are reapplied, readers see an older state than before.
+    // Replay the log after a delay, to simulate the period in which readers see only the older
+    // state that was just restored from the snapshot.
     later(world.below(200), this::applyDurable);
     leadAgain(1 + world.below(400));
   }
@@ -330,7 +334,7 @@ final class SimLog implements Log {
     }
   }
 
-  // ---- views ---------------------------------------------------------------------------------
+  // ---- timers and status ----
 
   private void later(long ms, Runnable what) {
     world.after(

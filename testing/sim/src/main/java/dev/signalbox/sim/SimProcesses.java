@@ -258,7 +258,8 @@ final class SimProcesses {
     public void renew(long endNs) {
       leaseEndNs = endNs;
       if (endNs != Long.MAX_VALUE) {
-        // Killing a process takes some time.
+        // Kill the attempts up to 500 ms after the lease expires, because a real kill is not
+        // instant.
         long endedNs = clock.worldNs(endNs) + 1_000_000L * world.below(500);
         world.at(endedNs, SimProcesses.this::endIfOver);
       }
@@ -301,7 +302,8 @@ final class SimProcesses {
 
     @Override
     public void ended(AttemptKey key, Outcome outcome, long outputBytes, long endedMs) {
-      // An attempt that never started may validly be reported with several different outcomes.
+      // Record an outcome for the checker only if the attempt started. One that never started may
+      // validly be reported with several different outcomes.
       if (started.contains(key)) {
         outcomes.putIfAbsent(key, outcome);
       }

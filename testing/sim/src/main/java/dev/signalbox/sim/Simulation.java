@@ -11,7 +11,10 @@ import java.util.Set;
  * finish.
  */
 final class Simulation implements SimulatedSystem {
-  /** Far more than the longest retry, timeout and grace period together. */
+  /**
+   * The time limit of the final fault-free phase. It far exceeds the longest retry delay, timeout
+   * and grace period together.
+   */
   private static final long PEACE_MS = 10 * 60_000;
 
   private static final long DAY_MS = 24L * 3_600_000;
@@ -142,8 +145,8 @@ final class Simulation implements SimulatedSystem {
       case DATASETS -> new DatasetClients(world, checker, () -> node, settings.bug()).begin();
     }
     if (settings.workload() == Workload.RUNS && settings.seed() % 4 == 3) {
-      // Selected by seed, because drawing a random number would change the traces of all other
-      // seeds.
+      // Every fourth seed also gets clients that manage registered jobs. The seed decides directly,
+      // because drawing a random number here would change the simulations of all other seeds.
       jobClients.begin();
     }
     trouble();
@@ -307,8 +310,8 @@ final class Simulation implements SimulatedSystem {
   }
 
   /**
-   * Makes retention read the clock, because it cannot detect an error that lies between two
-   * readings.
+   * Runs the server's retention pass, which samples the wall clock. Retention would miss a clock
+   * jump that is made and undone between two of its samples.
    */
   private void lookAtClock() {
     if (!down) {

@@ -55,7 +55,10 @@ final class TickRules {
     }
   }
 
-  /** Resets the job's history, because a changed or re-added schedule may repeat times. */
+  /**
+   * Forgets which scheduled times the job has run, because a changed or re-added schedule may
+   * validly run them again.
+   */
   private void begin(String job) {
     schedules.remove(job);
     ran.remove(job);

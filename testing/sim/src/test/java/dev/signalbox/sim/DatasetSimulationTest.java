@@ -49,7 +49,7 @@ class DatasetSimulationTest {
       cases.addAll(run(seed).cases());
     }
     if (SEED != 0) {
-      return; // Only the fixed seeds are known to reach every case.
+      return; // Check scenario coverage only for the default seeds; others may miss some.
     }
     assertThat(cases)
         .contains("all", "any", "all by window", "any by window", "merged", "repeated request")

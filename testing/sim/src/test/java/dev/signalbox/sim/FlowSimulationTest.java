@@ -45,7 +45,7 @@ class FlowSimulationTest {
       cases.addAll(run(seed).cases());
     }
     if (SEED != 0) {
-      return; // Only the fixed seeds are known to reach every case.
+      return; // Check scenario coverage only for the default seeds; others may miss some.
     }
     assertThat(cases)
         .containsAll(Stream.of(TriggerRule.values()).map(TriggerRule::word).toList())

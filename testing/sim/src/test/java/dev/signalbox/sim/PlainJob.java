@@ -66,7 +66,8 @@ final class PlainJob {
       if (ends.containsKey(due)) {
         next++;
       } else if (kind.overlap() == Overlap.QUEUE && goesOn && !(begins && missed)) {
-        // Wait for the live run. Only scheduled times already missed at its start are dropped.
+        // With Overlap.QUEUE, this scheduled time waits until the previous run ends. The exception
+        // is a time that was already too late when that run started, which the next branch drops.
         return;
       } else if (missed || (kind.overlap() == Overlap.SKIP && goesOn)) {
         waits = false;

@@ -48,7 +48,7 @@ class QuotaSimulationTest {
   void invariantsHoldAtEveryLimit() throws IOException {
     Set<String> cases = run(SEED, 20);
     if (SEED != 0) {
-      return; // Only the fixed seeds are known to reach every case.
+      return; // Check scenario coverage only for the default seeds; others may miss some.
     }
     assertThat(cases).contains("tasks", "runs", "bytes");
   }

@@ -18,7 +18,10 @@ final class ClassTimer {
     final long startNs = System.nanoTime();
     long cpuMs;
 
-    /** The suite of the latest test, whose method may have a tag that the class lacks. */
+    /**
+     * The suite to which the class's time is charged. It is taken from the most recently started
+     * test, because a method may have a suite tag that its class lacks.
+     */
     Suite suite = Suite.DEFAULT;
   }
 

@@ -33,7 +33,10 @@ record Fork(TestModule module, BatchQueue queue, Options options, boolean strict
     return options.suites().stream().anyMatch(Suite::hasLongTimeouts) ? 65 : 15;
   }
 
-  /** Only simulations and replays compute long enough to repay the optimizing compiler. */
+  /**
+   * Returns the test JVM's TieredStopAtLevel. Only the simulations and log replays in the sim and
+   * core modules run long enough to benefit from the C2 compiler (4); all others use C1 (1).
+   */
   private int compilerTier() {
     boolean computes = List.of("sim", "core").contains(module.name());
     return computes && !options.suites().equals(Set.of(Suite.DEFAULT)) ? 4 : 1;
@@ -52,7 +55,8 @@ record Fork(TestModule module, BatchQueue queue, Options options, boolean strict
     // Set these as the launcher does, for programs embedded in a test and their child processes.
     builder.environment().put("LC_ALL", "C.UTF-8");
     builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
-    // Warm-up would cost each of hundreds of servers seconds of CPU. WarmUpTest turns it on.
+    // Disable the JIT warm-up at server start. It takes seconds of CPU, and the tests start
+    // hundreds of servers. WarmUpTest enables it again.
     builder.environment().put("SIGNALBOX_WARM_UP", "off");
     Process process =
         builder
@@ -69,7 +73,8 @@ record Fork(TestModule module, BatchQueue queue, Options options, boolean strict
               : "finished no test in " + stallMinutes() + " minutes";
       Result.failureOf(module, "The test JVM " + problem + "; see " + log).appendTo(results);
     }
-    // A failed test may have left a mount below the temporary directory.
+    // Delete with --one-file-system, because a failed test may have left a file system mounted
+    // below the temporary directory.
     new ProcessBuilder("rm", "-rf", "--one-file-system", temp.toString())
         .redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()))
         .start()
@@ -79,7 +84,8 @@ record Fork(TestModule module, BatchQueue queue, Options options, boolean strict
   private boolean await(Process process, Path results) throws IOException, InterruptedException {
     while (!process.waitFor(1, TimeUnit.MINUTES)) {
       long idleMs = System.currentTimeMillis() - Files.getLastModifiedTime(results).toMillis();
-      // A test that is run by name may be a long experiment.
+      // Kill a JVM that has stopped reporting results, unless the user selected tests by name:
+      // those may be experiments that run for a long time.
       if (options.patterns().isEmpty() && idleMs > TimeUnit.MINUTES.toMillis(stallMinutes())) {
         List<ProcessHandle> children = process.descendants().toList();
         process.destroy();

@@ -15,7 +15,8 @@ public final class ForkMain {
   private ForkMain() {}
 
   public static void main(String[] arguments) {
-    // Tests may leave threads behind, which would keep the JVM alive.
+    // Exit explicitly if the main thread fails, because threads that tests left behind would keep
+    // the JVM alive.
     Thread.currentThread()
         .setUncaughtExceptionHandler(
             (_, e) -> {

@@ -111,7 +111,10 @@ record Options(
         && !(fast && test.tags().contains("slow"));
   }
 
-  /** Returns the unselected suites if the whole default suite runs, and otherwise none. */
+  /**
+   * Returns the suites that this run omits and {@code --all} would add, for the summary. Empty
+   * unless the whole default suite is selected.
+   */
   List<Suite> leftToAll() {
     return Stream.of(Suite.values())
         .filter(

@@ -36,7 +36,8 @@ final class ProcessTree {
       String stat =
           Files.readString(
               Path.of("/proc/" + process.pid() + "/stat"), StandardCharsets.ISO_8859_1);
-      // The second field is the program's name, which can contain anything.
+      // Count fields from the last ')', because the second field is the program's name in
+      // parentheses, which may itself contain spaces and parentheses.
       return MS_PER_CLOCK_TICK
           * Stream.of(stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1))
               .skip(11)

@@ -49,13 +49,14 @@ final class Scheduler {
   }
 
   private static List<List<TestCase>> batches(Stage stage, List<TestCase> all) {
-    // The order of the suites puts the longest classes first.
+    // Sort by suite, so that slow classes start first: the Suite enum lists the slow suites first.
     List<TestCase> tests =
         all.stream()
             .filter(test -> test.suite().stage() == stage)
             .sorted(Comparator.comparing(TestCase::suite))
             .toList();
-    // Container classes are one batch, so that they share a daemon and a cluster.
+    // Put all container tests in one batch, so that one JVM runs them with a shared Docker daemon
+    // and Kubernetes cluster. Every other class is its own batch.
     Function<TestCase, String> batch =
         test -> stage == Stage.CONTAINERS ? "" : test.suite() + " " + test.className();
     return List.copyOf(
@@ -90,8 +91,9 @@ final class Scheduler {
   }
 
   /**
-   * Orders the JVM starts. End-to-end tests get all parallel slots but one, which runs the other
-   * modules. Slots that become free at the end help modules that have classes left.
+   * Returns the order in which to start test JVMs, of which {@code slots} run at once. The
+   * end-to-end module gets all slots but one, and the other modules share that one. Extra JVMs come
+   * last, so that slots that become free can run the remaining classes of any module.
    */
   private static List<Fork> startOrder(List<Fork> forks, int slots) throws IOException {
     List<Fork> order = new ArrayList<>();

@@ -19,7 +19,10 @@ public final class Scheduler extends ScheduledThreadPoolExecutor {
     super(threads, Thread.ofPlatform().daemon().name(prefix, 1).factory());
   }
 
-  /** {@link #execute} calls this too. */
+  /**
+   * Schedules a task and reports its failure. The superclass implements {@link #execute} with this
+   * method, so that needs no override.
+   */
   @Override
   public ScheduledFuture<?> schedule(Runnable task, long delay, TimeUnit unit) {
     return super.schedule(reporting(task), delay, unit);
@@ -42,7 +45,8 @@ public final class Scheduler extends ScheduledThreadPoolExecutor {
       try {
         task.run();
       } catch (RuntimeException | Error e) {
-        // A task that is interrupted by the shutdown may fail in any way.
+        // Ignore exceptions after shutdown, because its interrupt can make a task throw anything.
+        // Errors are always reported.
         if (e instanceof Error || !isShutdown()) {
           Uncaught.report(e);
         }

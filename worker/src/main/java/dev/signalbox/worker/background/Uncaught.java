@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Reports failures of background work to the thread's uncaught-exception handler. */
 public final class Uncaught {
-  /** Ends the search in a chain of causes that has a cycle. */
+  /** How deep to search nested exceptions for an Error. A chain of causes may have a cycle. */
   private static final int DEPTH_MAX = 8;
 
   private Uncaught() {}

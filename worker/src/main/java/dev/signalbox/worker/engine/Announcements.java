@@ -18,7 +18,10 @@ import java.util.stream.Stream;
 
 /** Reads the dataset updates and the events that a task announces in its outputs. */
 public final class Announcements {
-  /** The task output for dataset updates. Repeated writes are stored with a suffix on this name. */
+  /**
+   * The name of the task output in which a task reports that it updated a dataset. If the task
+   * writes this output several times, a suffix on the name keeps the values apart.
+   */
   public static final String OUTPUT = "signalbox_update";
 
   private static final List<String> KEYS =
@@ -66,7 +69,10 @@ public final class Announcements {
     values.put(plain ? "%s_%04x".formatted(name, values.size()) : name, json);
   }
 
-  /** JSON escapes can hide a secret, also in JSON inside a string. */
+  /**
+   * Whether the text contains a secret. JSON is also decoded and searched recursively, including
+   * JSON inside strings, because escape sequences would hide a secret from a plain search.
+   */
   private static boolean hasSecret(String text, List<String> secrets, int depth) {
     if (secrets.isEmpty()) {
       return false;
@@ -110,7 +116,10 @@ public final class Announcements {
     return text.startsWith("{") || text.startsWith("[");
   }
 
-  /** The rows of a SQL result arrive joined by commas, or as a JSON array of strings. */
+  /**
+   * Parses dataset updates, each a dataset name or a JSON object. Several may be joined by commas
+   * or wrapped in a JSON array, because a SQL task outputs its result rows in those forms.
+   */
   private static Stream<Item> parse(String text, int depth) {
     if (!isJson(text)) {
       return Stream.of(text.split(",", -1))

@@ -32,7 +32,10 @@ import java.util.stream.Stream;
  * are not read at all.
  */
 final class ArtifactMerge {
-  /** Unpacked files are backdated by this, so that an edit changes even a coarse mtime. */
+  /**
+   * How far the modification time of unpacked files is set back. An immediate edit by the task then
+   * changes that time, even on file systems with coarse timestamps.
+   */
   private static final long AGE_MS = 2_000;
 
   /**
@@ -51,7 +54,10 @@ final class ArtifactMerge {
 
   private final Map<String, Claim> claims = new TreeMap<>();
 
-  /** For each archive entry that is not known to be a file, the newest task that has it. */
+  /**
+   * Maps each presumed directory to the latest upstream task whose archive contains it. Every
+   * archive entry starts here, and is removed if it turns out to be a file.
+   */
   private final Map<String, String> directories = new TreeMap<>();
 
   /** Upstream tasks whose archives later tasks need, even if this task overwrites their files. */
@@ -180,7 +186,9 @@ final class ArtifactMerge {
     }
 
     /**
-     * Uses files that the task passed on unchanged, if the task that wrote them is not an input.
+     * Takes from this archive the files that its task received and left unchanged, unless another
+     * archive has supplied them. This matters when the archive of their original writer is not an
+     * input.
      */
     void applyUnchanged() throws IOException {
       Predicate<String> missing =
@@ -207,8 +215,8 @@ final class ArtifactMerge {
       if (claim != null && !claim.deleted()) {
         throw conflict(claim.task(), name);
       }
-      // Without all upstream archives, the existing file may have another origin, so it is not
-      // deleted.
+      // Apply the upstream task's deletion only if all upstream archives are being merged.
+      // Otherwise the file at this path may not be the one that the task deleted.
       if (!inPlace && isFile(name) && hasAllUpstream()) {
         Files.delete(directory.resolve(name));
       }

@@ -103,7 +103,8 @@ public interface Engine extends AutoCloseable {
   void forget(AttemptKey key);
 
   /**
-   * Like {@link #forget}, for a rejected end report. Another worker can still take over the pod.
+   * Like {@link #forget}, but called when the cluster rejected this worker's report of the
+   * attempt's end. An engine that runs pods leaves the pod for another worker to take over.
    */
   default void release(AttemptKey key) {
     forget(key);

@@ -86,7 +86,10 @@ record ReceivedFiles(Path directory, Path record, FilePlan plan, BlobPort blobs)
     return record.resolveSibling(record.getFileName() + "-from");
   }
 
-  /** The upstream tasks whose archives become obsolete when these files are replaced. */
+  /**
+   * Returns the upstream tasks that contributed nothing but the given files. Once this task
+   * replaces those files, downstream tasks need not read the archives of the returned tasks.
+   */
   Set<String> replacedWith(Set<String> files) throws IOException {
     Set<String> replaced = new TreeSet<>();
     if (Files.exists(sources())) {

@@ -49,12 +49,16 @@ public final class Workspace {
 
   private static final String ASSETS = "assets";
 
-  /** A file that names an edited job file, which forced the attempt into a temporary directory. */
+  /**
+   * The name of a marker file. It exists if the attempt runs in a temporary directory because one
+   * of the job's files was edited in the job's directory, and it contains that file's name.
+   */
   private static final String CHANGED_ASSET = "changed-asset";
 
   /**
-   * A file whose path is a task output is passed on only up to this size, because the output may be
-   * merely informational.
+   * The size limit for a file that becomes an artifact only because a task output contains its
+   * path. Larger files are not sent to downstream tasks, because the path may be merely
+   * informational.
    */
   private static final long NAMED_FILE_BYTES_MAX = 100L << 20;
 
@@ -94,7 +98,10 @@ public final class Workspace {
     return Engines.isInContainer(task);
   }
 
-  /** The task sees its files in this directory, to which the caller copies them. */
+  /**
+   * Sets the directory in which a task of another OS user sees its files. The caller must copy them
+   * there.
+   */
   public void placeIn(String directory) {
     userHome = directory;
   }
@@ -190,7 +197,10 @@ public final class Workspace {
         : staged.withAssetsAlreadyIn(homeAsSeen() + "/" + assets);
   }
 
-  /** Switches to the job version's stored files if those in the job's directory differ. */
+  /**
+   * Checks whether the files in the job's directory still match those stored with this job version.
+   * If not, moves the attempt to a temporary directory with the stored files.
+   */
   private void useOwnAssetsIfChanged(AttemptOrder order) throws IOException {
     String directory = transfer.plan().shared().assetsIn();
     if (directory.isEmpty() || isCopied() || hasAssetsInWorkdir()) {
@@ -363,7 +373,8 @@ public final class Workspace {
   }
 
   private List<String> namedPaths(Map<String, String> outputs) {
-    // Only declared artifacts are copied out of a container.
+    // For containers, ignore result files that the outputs refer to, because only artifacts that
+    // the job declares are copied out of a container.
     Stream<String> results =
         isInContainer()
             ? Stream.empty()
@@ -386,7 +397,10 @@ public final class Workspace {
     }
   }
 
-  /** Adds the received files that the task has changed: later tasks must not get the old ones. */
+  /**
+   * Adds to {@code files} the upstream artifacts that this task modified, so that downstream tasks
+   * get the new contents.
+   */
   private Changes addChanged(FileSet files, boolean withUndeclared) throws IOException {
     Set<String> deleted = new TreeSet<>();
     Set<String> unchanged = new TreeSet<>();
@@ -424,7 +438,8 @@ public final class Workspace {
   }
 
   /**
-   * Compares the task's copy of a file with the original. Containers return only declared files.
+   * Returns what the task did to its copy of an upstream artifact. Only declared artifacts are
+   * copied back out of a container, so other files of a container count as unchanged.
    */
   private Fate fateOfCopy(String name, Fate here) throws IOException {
     Path file = collectedFrom().resolve(name);
@@ -444,7 +459,8 @@ public final class Workspace {
   /** Stores the artifacts in the cluster. */
   public Collected collect(Map<String, String> outputs) throws InterruptedException {
     Collected all = collect(outputs, true);
-    // In a shared directory a parallel task may be writing a received file, so retry without those.
+    // If a file changed while it was archived, a parallel task in the same directory may be writing
+    // an upstream artifact. Retry without the upstream artifacts that this task does not declare.
     boolean shared = !workdir().startsWith(home);
     return shared && ErrorCode.FILE_CHANGED.isCodeOf(all.problem()) ? collect(outputs, false) : all;
   }

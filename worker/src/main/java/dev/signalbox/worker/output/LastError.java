@@ -19,7 +19,10 @@ final class LastError {
   /** The length limit of a line with an error code. Leaves room to prefix the task's name. */
   private static final int CODED_CHARS_MAX = 800;
 
-  /** The start of the line that {@code tail} cuts off, which may have an error code. */
+  /**
+   * The beginning of the oldest line in {@code tail}, which holds only the last bytes of stderr. It
+   * is saved separately because a line's error code is at its beginning.
+   */
   private final byte[] head = new byte[BYTES_MAX];
 
   private int headSize;
@@ -70,7 +73,8 @@ final class LastError {
     for (String line : text.split("[\\r\\n]+", -1)) {
       String said = line.replaceAll("\\p{Cntrl}(\\[[0-9;]*m)?", " ").strip();
       if (said.codePoints().anyMatch(Character::isLetterOrDigit) && !said.matches("LINE \\d+:.*")) {
-        // A tab starts the hints of PostgreSQL's clients, and the frames of a Java stack trace.
+        // A line that starts with a tab, such as a PostgreSQL hint or a Java stack frame, continues
+        // an error message. Report it together with that message's first line.
         boolean continues = line.startsWith("\t");
         headline = continues ? headline : said;
         last = continues ? (headline + " " + said).strip() : said;

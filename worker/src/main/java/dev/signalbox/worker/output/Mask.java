@@ -46,7 +46,8 @@ public final class Mask {
   }
 
   /**
-   * Returns the encodings to mask. The common prefix of identity tokens matches any whole token.
+   * Returns the encodings in which a secret may appear. The value {@link Identity#TOKEN_START} is
+   * special: all identity tokens start with it, so the token characters after it are masked too.
    */
   private static Stream<SecretEncoding> formsOf(String value) {
     byte[] bytes = value.getBytes(UTF_8);
@@ -66,14 +67,15 @@ public final class Mask {
     Stream.of(whole, numbered(whole, c -> c > '~'), numbered(whole, c -> "<>&".indexOf(c) >= 0))
         .distinct()
         .forEach(each -> forms.add(new SecretEncoding.Escaped(each.getBytes(UTF_8))));
-    // One-line messages collapse whitespace to single spaces.
+    // Error messages may truncate the secret or collapse its whitespace to single spaces, so mask
+    // those forms too.
     forms.add(new SecretEncoding.Cut(value));
     if (!whole.isBlank()) {
       forms.add(new SecretEncoding.Cut(whole.strip().replaceAll("\\s+", " ").getBytes(UTF_8)));
     }
-    // Pod logs convert CRLF to LF.
+    // Also mask the secret with LF line ends, because Kubernetes pod logs convert CRLF to LF.
     forms.add(new SecretEncoding.Plain(whole.replace("\r\n", "\n").getBytes(UTF_8)));
-    // Shell tracing (set -x) escapes single quotes.
+    // Also mask the secret with its single quotes escaped, as shell tracing (set -x) prints it.
     forms.add(new SecretEncoding.Plain(whole.replace("'", "'\\''").getBytes(UTF_8)));
     // Mask each line too, because a multi-line key may be printed indented or joined by spaces.
     whole

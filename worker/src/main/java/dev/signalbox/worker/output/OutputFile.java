@@ -119,7 +119,8 @@ public final class OutputFile {
     long room = bytesMax - accepted - header;
     int fits = cut ? 0 : Math.clamp(room, 0, count);
     if (fits > 0 && at < header) {
-      // A maximum-length buffered line leaves no room for a timestamp, so encode a new frame.
+      // After a maximum-length partial line, the buffer has no room before the data for a header
+      // with a timestamp. Build the record in a new array instead of in place.
       StreamKind stream = kind == FrameCodec.KIND_STDOUT ? StreamKind.STDOUT : StreamKind.STDERR;
       byte[] frame =
           FrameCodec.toBytes(

@@ -14,7 +14,8 @@ public final class PipeReader {
   private static final int SPLICE_BYTES = 1024 * 1024;
 
   /**
-   * Limits the final drain to far more than a pipe holds. Any writer left is outside the attempt.
+   * The maximum number of reads when the pipe is drained at the attempt's end. That covers far more
+   * than a pipe holds, and ends the loop if a process outside the attempt keeps writing.
    */
   private static final int STEPS_MAX = 1024;
 

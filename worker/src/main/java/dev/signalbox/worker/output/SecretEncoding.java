@@ -135,10 +135,15 @@ sealed interface SecretEncoding {
 
   /** A token's prefix and all following characters that can be part of a token or its encoding. */
   record Continued(SecretEncoding start) implements SecretEncoding {
-    /** Limits buffering. Real tokens are much shorter. */
+    /**
+     * The longest match, which bounds how much output is buffered. Real tokens are much shorter.
+     */
     private static final int BYTES_MAX = 32 * 1024;
 
-    /** Encoders break their lines at this length or a greater one. */
+    /**
+     * The shortest line length at which Base64 and hex encoders wrap. After a line at least this
+     * long, the token is assumed to continue on the next line.
+     */
     private static final int FULL_LINE_BYTES = 60;
 
     @Override

@@ -158,7 +158,8 @@ public sealed interface Sink permits Sink.Lines, Sink.Frames, MaskedSink {
     @Override
     public void end(MemorySegment buffer) {
       if (file.cut()) {
-        // The output limit may have cut off part of a frame.
+        // The file has reached its size limit, so a partly buffered record is truncated, not
+        // malformed. Count it as lost results.
         lost |= size > 0;
         file.drop(size);
       } else if (!broken && size > 0) {

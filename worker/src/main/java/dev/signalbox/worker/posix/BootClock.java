@@ -23,7 +23,8 @@ import java.nio.file.Path;
 public final class BootClock {
   private static final int CLOCK_BOOTTIME = 7;
 
-  // Not in {@code Libc}, whose initialization would make a server link many unused functions.
+  // The handle of clock_gettime. It is not in {@code Libc}, because initializing that class would
+  // make a server link many native functions that it never uses.
   @SuppressWarnings("restricted") // Java has no other access to this clock.
   private static final MethodHandle CLOCK_GETTIME =
       Linker.nativeLinker()

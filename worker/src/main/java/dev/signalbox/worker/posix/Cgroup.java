@@ -57,7 +57,8 @@ public final class Cgroup {
 
   /** Returns the files to which a single-threaded process writes 0 to join this cgroup. */
   public List<String> entrances() {
-    // For v1, moving only the calling thread spares the kernel a global lock.
+    // With cgroup v1, use the "tasks" file. It moves only the calling thread, which avoids a global
+    // kernel lock.
     return all().stream().map(each -> each + (unified ? "/cgroup.procs" : "/tasks")).toList();
   }
 

@@ -133,7 +133,8 @@ public final class Cgroups {
     for (String line : mountinfo.lines().filter(each -> each.contains(" - cgroup")).toList()) {
       String[] mount = line.split(" ", -1);
       String options = mount[mount.length - 1];
-      // A container's mount starts at its own cgroup.
+      // In a container, the mount's root is the container's cgroup, not the top of the hierarchy.
+      // Strip that root from the cgroup path before resolving it against the mount point.
       Path root = Path.of(mount[3]);
       for (String name :
           line.contains(" - cgroup2 ") ? new String[] {UNIFIED} : options.split(",", -1)) {
@@ -198,7 +199,8 @@ public final class Cgroups {
       prepared = true;
     }
     if (unified) {
-      // Each restart of the systemd service disables the controllers.
+      // Check the controllers for every new cgroup, because a restart of the systemd service
+      // disables them while this process keeps running.
       enableControllers(Objects.requireNonNull(parents.get(MEMORY)));
     }
     return PREFIX + pid + "-" + created++;
@@ -221,14 +223,16 @@ public final class Cgroups {
     if (List.of(read(control).split("\\s")).containsAll(parents.keySet())) {
       return;
     }
-    // Only the root cgroup lacks cgroup.type, and may have both processes and controllers.
+    // A cgroup other than the root cannot enable controllers for its children while it has
+    // processes, so move them to a child first. Only the root lacks the cgroup.type file.
     if (Files.exists(parent.resolve("cgroup.type"))) {
       Path leaf = Files.createDirectories(parent.resolve(LEAF));
       for (String process : read(parent.resolve("cgroup.procs")).lines().toList()) {
         try {
           Cgroup.write(leaf.resolve("cgroup.procs"), process);
         } catch (IOException e) {
-          // Either the process has exited, or the next write will fail.
+          // This is harmless if the process has exited. Otherwise, enabling the controllers below
+          // fails and reports the error.
           System.err.println("task supervisor: cannot move process " + process + ": " + e);
         }
       }

@@ -38,7 +38,7 @@ final class Libc {
   static final int O_NONBLOCK = 0x800;
   public static final int O_CLOEXEC = 0x80000;
 
-  /** On arm64, 0x10000 is O_DIRECT. */
+  /** The value of this flag depends on the architecture: on arm64, x86's 0x10000 means O_DIRECT. */
   public static final int O_DIRECTORY =
       "aarch64".equals(System.getProperty("os.arch")) ? 0x4000 : 0x10000;
 

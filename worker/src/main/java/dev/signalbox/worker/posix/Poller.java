@@ -33,7 +33,8 @@ public final class Poller {
   public Poller(Arena arena) {
     libc = new Libc(arena);
     epoll = libc.epollCreate();
-    // The kernel packs the structure on x86 only.
+    // struct epoll_event is packed only on x86, so its size and data offset depend on the
+    // architecture.
     boolean packed = System.getProperty("os.arch", "").matches("amd64|x86_64");
     eventBytes = packed ? 12 : 16;
     dataOffset = packed ? 4 : 8;

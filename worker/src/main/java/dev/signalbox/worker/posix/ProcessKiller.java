@@ -90,7 +90,10 @@ public final class ProcessKiller {
   /** How long a kill round pursues processes that repeatedly fork and exit. */
   private static final long CHASE_NS_MAX = 20_000_000;
 
-  /** Longer than it takes a killed process to die and its child to be reparented. */
+  /**
+   * How long {@link #chase} waits for another orphan before it stops. This exceeds the time that a
+   * killed process takes to die and its child to be reparented.
+   */
   private static final long CHASE_NS = 1_000_000;
 
   private final Libc libc;

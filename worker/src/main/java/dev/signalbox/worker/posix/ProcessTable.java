@@ -147,7 +147,8 @@ public final class ProcessTable {
 
   /** Sets this process's RLIMIT_RTTIME to an attempt's id, for new children to inherit. */
   public void markSelf(long mark) {
-    // Fails under a lower hard limit. Tasks are then identified by session and environment only.
+    // Ignore the result. The call fails if the hard limit is lower than the value, and a task's
+    // processes are then identified only by their session and environment.
     libc.setSoftLimit(Libc.RLIMIT_RTTIME, mark);
   }
 
@@ -200,7 +201,8 @@ public final class ProcessTable {
       return null;
     }
     char state = fields[0].charAt(0);
-    // A process whose first thread has ended looks dead while its other threads go on.
+    // /proc shows a process as a zombie once its main thread exits, even if other threads still
+    // run. So also check the thread count, fields[17].
     boolean alive = (state != 'Z' && state != 'X') || Integer.parseInt(fields[17]) > 1;
     return new Proc(
         pid,

@@ -24,7 +24,10 @@ import java.util.regex.Matcher;
 
 /** Turns Python and dbt tasks, and tasks that need Python packages, into launcher scripts. */
 public final class RunnerScript {
-  /** The Python launcher's option with the reason why results cannot be passed on as files. */
+  /**
+   * The Python launcher option that disables passing tables and large results to downstream tasks
+   * as files. Its value is the reason, for the error message.
+   */
   public static final String NO_RESULTS = "no-results";
 
   private RunnerScript() {}
@@ -65,7 +68,9 @@ public final class RunnerScript {
     for (var each : ((Action.PythonProgram) written.action()).params().entrySet()) {
       String text = Objects.requireNonNull(task.params().get(each.getKey())).text();
       String json = json(each.getValue(), resolver, written);
-      // For compatibility with 0.4, only @task functions get a loop's scalar item with its type.
+      // If the argument is the current item of a loop, add a third form that keeps its JSON type.
+      // Only Python functions decorated with @task use that form, so that other tasks behave as in
+      // release 0.4.
       boolean exact = isTypedItem(each.getValue(), written) && JsonArray.isJson(text);
       params.put(each.getKey(), exact ? List.of(text, json, text) : List.of(text, json));
     }

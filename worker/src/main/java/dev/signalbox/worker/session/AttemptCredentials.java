@@ -212,7 +212,8 @@ final class AttemptCredentials {
   }
 
   /**
-   * Adds a token renewal failure to the outcome, because the task reports only its cloud's error.
+   * Adds a note to the outcome if the attempt's identity token expired because renewal failed. The
+   * task itself would report only an authentication error from its cloud provider.
    */
   Outcome explain(AttemptKey key, Outcome outcome) {
     Holder holder = holders.get(key);

@@ -91,7 +91,7 @@ final class ChildTaskReports implements Reports {
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private CompletionStage<Boolean> lastFlush = CompletableFuture.completedStage(true);
 
-    // Used by one flush at a time.
+    // Needs no lock: only {@link #flush} leads to its use, and flushes run one after another.
     private final WholeLines lines = new WholeLines("[");
     private final List<ChildTask> unreported = new ArrayList<>();
     private final ChildLines children = new ChildLines();

@@ -32,7 +32,10 @@ final class DbtTables {
       Pattern.compile(
           "\\[dbt\\.tables] (about|columns|inputs|loaded|rows|test) (.*)", Pattern.DOTALL);
 
-  /** Limits the table metadata in a report. Test results are logged first, so they fit. */
+  /**
+   * The size limit of the table metadata collected for one attempt; later lines are ignored. The
+   * task logs dbt test results first, so that the limit does not drop them.
+   */
   private static final long OBSERVED_BYTES_MAX = 2 * 1024 * 1024;
 
   /** The data source that qualifies table names; empty for an ad hoc run. */

@@ -73,8 +73,9 @@ record EndReports(boolean resumable, boolean mayBeOld) {
       if (!mayBeOld) {
         return rejected(end, "events", TaskEvent.OUTPUT + ": " + e.getMessage());
       }
-      // Release 0.4 had no events, so keep invalid ones as plain outputs, without their number
-      // suffix.
+      // A task written for release 0.4, which had no events, may use this output name for its own
+      // data. Keep the value as an ordinary output, and remove the sequence number that was
+      // appended to its name.
       Values.Builder all = end.outcome().values().edit();
       outputs
           .filter(TaskEvent::isOutput)

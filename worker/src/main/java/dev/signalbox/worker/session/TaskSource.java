@@ -123,7 +123,8 @@ record TaskSource(Held attempt, TaskSecrets secrets) {
   private List<String> maskedSecrets() {
     if (!getsUrl()) {
       List<String> values = secrets.valuesOf(SecretReferences.names(task()));
- // An extension may put a secret into a URL, which a service may then quote.
+ // For extension tasks, also mask the URL-encoded secrets: an extension may put one into a request
+ // URL, which the remote service may echo back.
  return task().action() instanceof Action.Extension ? values.stream().flatMap(value -> Stream.of(value, LoginUrl.encode(value))).distinct().toList() : values;
     }
     // Also mask the URL's own password, which may be an earlier value of the secret.
@@ -137,7 +138,9 @@ record TaskSource(Held attempt, TaskSecrets secrets) {
 
   AttemptOrder applyTo(AttemptOrder resolved) {
     Map<String, String> env = new TreeMap<>(resolved.task().env());
-    // Replace the variables saved at the run's creation, since some may have been deleted.
+    // For cluster variables that are read when an attempt starts, replace the values saved at the
+    // run's creation with the current ones. Remove the old entries first, because a variable may
+    // have been deleted since.
     String prefix = VariableReferences.ENVIRONMENT;
     env.keySet()
         .removeIf(

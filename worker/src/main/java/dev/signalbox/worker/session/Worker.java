@@ -127,7 +127,8 @@ public final class Worker implements WorkerPort, AttemptListener {
         .execute(
             () -> {
               delayed.remove(stop.key());
-              // The grace period replaces the timeout from now on.
+              // Cancel the local timeout, because the engine now kills the attempt when the stop's
+              // grace period ends.
               deadlines.end(stop.key());
               Engine place = enginesByAttempt.get(stop.key());
               if (place == null) {
@@ -258,14 +259,16 @@ public final class Worker implements WorkerPort, AttemptListener {
             attempt.secrets().source().policyEntries(),
             attempt.secrets().target().policyEntries());
     if (forbidden.isPresent()) {
-      // A repeated start request must not end an attempt that started under an earlier policy.
+      // The policy forbids the task, so fail the attempt, unless it is already running: start
+      // requests can be repeated, and the policy may have changed since the first.
       if (!startedMs.containsKey(attempt.key())) {
         ended(attempt.key(), Outcome.failed(forbidden.get()), 0, 0);
       }
       return;
     }
     if (attempt.needsCredentials() && granted(attempt).isEmpty()) {
-      // A repeated start request must not end an attempt that started before a restart.
+      // Fetch credentials only if the attempt is not running yet. A repeated start request may
+      // concern one that started before this worker restarted, and a rejected fetch would end it.
       if (!startedMs.containsKey(attempt.key())) {
         delayed.add(attempt.key());
         Runnable again = () -> startDelayed(attempt, period);
@@ -303,7 +306,8 @@ public final class Worker implements WorkerPort, AttemptListener {
 
   private void startNow(Held attempt, LeasePeriod period, TaskFiles files) {
     if (ending.contains(attempt.key())) {
-      // The attempt could not start in time, and that is already being reported.
+      // The attempt ended while its start was pending. That end is already being reported, so do
+      // not start it.
       return;
     }
     Engine place = engineOf(attempt);
@@ -398,7 +402,8 @@ public final class Worker implements WorkerPort, AttemptListener {
   public void ended(AttemptKey key, Outcome outcome, long outputBytes, long endedMs) {
     if (ending.add(key)) {
       long started = startedMs.getOrDefault(key, 0L);
-      // A lost attempt may have written output that was not counted.
+      // Mark the attempt as having no output only if that is certain. A LOST attempt may have
+      // written output even though outputBytes is 0.
       boolean silent = outputBytes == 0 && outcome.state() != AttemptState.LOST;
       Outcome told = silent ? outcome.silently() : outcome.withOutputBytes(outputBytes);
       told = credentials.isPresent() ? credentials.get().explain(key, told) : told;

@@ -38,8 +38,9 @@ public interface WorkerPort {
     }
 
     /**
-     * Returns the resolver for the task's references. A task stored before feature level 6 cannot
-     * record that it has release 0.4's semantics, so its job's setting applies.
+     * Returns the resolver for the expressions in the task's definition. A task records whether it
+     * is evaluated by the rules of release 0.4. Tasks stored before the cluster reached feature
+     * level 6 lack that field, so their job's setting is used.
      */
     Resolver resolver() {
       return JobRules.of(run.taskSpec(task)) == JobRules.UNSET

@@ -72,7 +72,8 @@ final class AttemptMeter {
     long limitBytes = needsSamples() ? limits.get(Resources.MEMORY) : 0;
     if (samples.size() > 1
         && (heldBytes > peakBytes || (limitBytes > 0 && heldBytes > limitBytes))) {
-      // Forked processes share pages, which the sum has counted for each of them.
+      // The sum above counts pages that forked processes share once for each process. Recompute it
+      // with the slower proportional set size (PSS), which counts them once.
       heldBytes = samples.stream().mapToLong(processes::proportionalBytes).sum();
     }
     peakBytes = Math.max(peakBytes, heldBytes);
@@ -120,7 +121,10 @@ final class AttemptMeter {
             + " processes and threads; start fewer, or raise resources.processes");
   }
 
-  /** DuckDB stops at its own limit, before the kernel would. */
+  /**
+   * Whether a SQL task failed at DuckDB's own memory limit. That limit is below the task's, so
+   * there is no kernel OOM kill, and only the error message shows the cause.
+   */
   private boolean hasSqlEngineRunOut(Outcome outcome) {
     return limits.get(Resources.MEMORY) > 0
         && ErrorCode.SQL_STATEMENT_FAILED.isCodeOf(outcome.message())
@@ -144,8 +148,8 @@ final class AttemptMeter {
     long chargedBytes =
         cgroup == null || cgroupLostLimits ? 0 : cgroup.peakBytes(processes.table());
     if (chargedBytes > 0) {
-      // Both figures overestimate: the cgroup's includes the page cache, and RSS includes shared
-      // libraries.
+      // Take the lower of the cgroup's peak and the peak RSS, because both overestimate: the first
+      // includes the page cache, and the second shared libraries.
       bytes = Math.min(chargedBytes, Math.max(bytes, Math.min(inheritedBytes, collectedBytes)));
     }
     long cpuMs = Math.max(0, Math.max(runnerCpuMs, family.collected.cpuMs()) - earlierCpuMs);

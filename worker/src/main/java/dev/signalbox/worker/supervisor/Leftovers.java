@@ -63,7 +63,8 @@ final class Leftovers {
     orphans.stream().map(Proc::pid).filter(table::readsPipe).forEach(filters::add);
     long filtering = orphans.stream().filter(orphan -> filters.contains(orphan.pid())).count();
     long waitedNs = nowNs - sinceNs;
-    // An orphan that has just exited may have left children that the killer has yet to see.
+    // Keep waiting while the output pipes are open or a process remains in the task's session. Also
+    // wait if an orphan has just exited, because ProcessKiller may not have found its children yet.
     boolean attached =
         !drained || orphans.stream().anyMatch(proc -> !proc.alive() || inSession(proc));
     if (!attached || waitedNs >= (filtering > 0 ? FILTER_NS : BACKGROUND_NS)) {

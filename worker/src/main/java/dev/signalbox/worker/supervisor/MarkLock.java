@@ -9,7 +9,10 @@ import org.jspecify.annotations.Nullable;
  * process. Both are process-wide, so they must not change before the task has forked.
  */
 final class MarkLock {
-  /** A start that takes this long has forked and is stuck in exec, for example on NFS. */
+  /**
+   * The time after which another thread may take the lock from its holder. A process start that
+   * takes this long has already forked and is stuck in exec, for example on NFS.
+   */
   private static final long HOLD_NS_MAX = 2_000_000_000L;
 
   private @Nullable Thread holder;

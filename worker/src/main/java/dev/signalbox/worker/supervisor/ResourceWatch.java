@@ -38,7 +38,10 @@ final class ResourceWatch {
 
   private static final int UNLIMITED_PAUSE = 50;
 
-  /** The kernel's counters of resident pages are approximate. */
+  /**
+   * A margin added to the supervisor's peak memory, because the kernel's RSS counters are
+   * approximate.
+   */
   private static final long COUNTER_ERROR_BYTES = 2 << 20;
 
   private static final int REMOVALS_MAX = 50;
@@ -128,7 +131,8 @@ final class ResourceWatch {
     for (AttemptMeter meter : meters.values()) {
       if (ageMs(meter, nowNs) < SHORT_AGE_MS && meter.dueNs - nowNs <= 0) {
         meter.sample(List.of(meter.family.leader));
-        // From SCAN_AGE_MS on, keep the due time so that the next /proc scan samples the attempt.
+        // This sampled only the main process. Leave an attempt older than SCAN_AGE_MS due, so that
+        // the next /proc scan samples all its processes.
         meter.dueNs =
             ageMs(meter, nowNs) < SCAN_AGE_MS
                 ? nowNs + intervalMs(meter, nowNs) * NS_PER_MS

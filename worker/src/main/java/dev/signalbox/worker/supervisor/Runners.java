@@ -166,7 +166,8 @@ final class Runners {
       poller.change(line, 0);
       answered.run();
     } else if (count != -Libc.EAGAIN && count != -Libc.EINTR) {
-      // The process is exiting or must exit, so it is not reused.
+      // The socket has closed, or the attempt is being stopped or has ended. Close this end so that
+      // the process exits instead of being reused.
       hangUp(attempt);
     }
   }

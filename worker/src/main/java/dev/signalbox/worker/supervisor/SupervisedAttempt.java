@@ -48,7 +48,10 @@ final class SupervisedAttempt {
   /** The command and environment that another attempt must have to reuse the process. */
   Runners.@Nullable Kind kind;
 
-  /** The reusable process, set only before it starts this attempt and after it finishes. */
+  /**
+   * The pooled process, while it is being handed from the pool to this attempt or back. Null while
+   * the attempt runs.
+   */
   Runners.@Nullable Runner runner;
 
   /** How many attempts the process has served, including this one. */

@@ -332,7 +332,8 @@ final class Supervisor {
     } else if (attempt.drained()) {
       settle(attempt);
     } else if (!attempt.drainDue) {
-      // An unrelated process may keep the pipe open forever.
+      // The attempt's processes are gone, but an unrelated process may keep an output pipe open
+      // forever. Wait only DRAIN_MS for the end of the output.
       attempt.drainDue = true;
       timers.after(DRAIN_MS, () -> drain(attempt));
     }

@@ -49,7 +49,7 @@ public final class SupervisorDirectory {
 
   /** Returns the directories of other versions' supervisors that still track attempts. */
   public static List<Path> others(Path worker) throws IOException {
-    // Version 2 used the worker's directory itself.
+    // Also check the worker's directory itself, where version 2 of the supervisor kept its journal.
     List<Path> all = new ArrayList<>(List.of(worker));
     try (DirectoryStream<Path> versions = Files.newDirectoryStream(worker, PREFIX + "*")) {
       versions.forEach(all::add);

@@ -105,7 +105,8 @@ public final class SupervisorMain {
     Journal journal = new Journal(arena, HERE.resolve(SupervisorDirectory.JOURNAL));
     Recovery.Past past = Recovery.read(journal.replay());
     String incarnation = SupervisorDirectory.incarnation(HERE);
-    // Version 2 recorded only the boot id, which is the prefix.
+    // Check whether the journal was written in this boot and this directory. Compare by prefix,
+    // because version 2 of the supervisor recorded only the first part, the boot id.
     boolean same = !past.incarnation().isEmpty() && incarnation.startsWith(past.incarnation());
     PipeReader.Shared shared =
         new PipeReader.Shared(

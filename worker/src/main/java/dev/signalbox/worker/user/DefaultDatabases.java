@@ -37,9 +37,10 @@ public final class DefaultDatabases {
   private static final int WAIT_MINUTES_MAX = 60;
 
   /**
-   * "cat" gives the SQL process a pipe of its own user, which it can open by path. Success is read
-   * from the output; "exit 1" makes {@link Subprocess} return stderr instead of a broken pipe
-   * error.
+   * A shell wrapper for the SQL process. That process reopens its stdout by path, so "cat" gives it
+   * a pipe that its own OS user owns. The wrapper always exits with 1, which makes {@link
+   * Subprocess} return stderr instead of a broken pipe error; callers detect success from the
+   * output.
    */
   private static final String RUN = "umask 077; \"$@\" | cat; exit 1";
 

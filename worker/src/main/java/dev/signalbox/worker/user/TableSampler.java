@@ -19,8 +19,9 @@ public record TableSampler(String launcher) {
   private static final Duration TIMEOUT = Duration.ofSeconds(45);
 
   /**
-   * Saves stdin to an unlinked file, so that a kill leaves nothing behind. The last "cat" gives the
-   * SQL process a pipe of its own user, which it can open by path.
+   * A shell script that saves stdin to a temporary file and runs the SQL process on it. The file is
+   * unlinked at once, so a kill leaves nothing behind. The SQL process reopens its stdout by path,
+   * so the final "cat" gives it a pipe that its own OS user owns.
    */
   private static final String SCRIPT =
       """

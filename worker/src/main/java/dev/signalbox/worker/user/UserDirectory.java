@@ -22,7 +22,10 @@ public record UserDirectory(OsUser user, Path path) {
   private static final String HIDDEN = "SIGNALBOX_ENV_";
   private static final List<String> INHERITED = List.of("PATH", "LANG", "TZ");
 
-  /** Each input line is "t PATH" for a tree, or "f PATH" for a regular file. */
+  /**
+   * A shell script that writes a tar archive of the paths listed on stdin. Each line is "t PATH"
+   * for a directory tree, or "f PATH" for a regular file.
+   */
   private static final String PACK =
       """
       cd -- "$1" 2>/dev/null || { cat >/dev/null; exit 0; }
@@ -35,7 +38,10 @@ public record UserDirectory(OsUser user, Path path) {
       done | tar -cf - --hard-dereference --null -T -
       """;
 
-  /** Some package managers make their directories read-only. */
+  /**
+   * A shell script that deletes directory trees. If that fails, it makes the directories writable
+   * and retries, because some package managers create read-only ones.
+   */
   private static final String REMOVE =
       """
       rm -rf -- "$@" 2>/dev/null && exit
@@ -53,7 +59,9 @@ public record UserDirectory(OsUser user, Path path) {
     return path.resolve("values");
   }
 
-  /** For secret files, which must not reach a disk. */
+  /**
+   * Returns the attempt's directory in shared memory, for secret files that must not reach a disk.
+   */
   public Path inMemory() {
     return Path.of("/dev/shm").resolve(path.getFileName() + "-memory");
   }
@@ -99,7 +107,8 @@ public record UserDirectory(OsUser user, Path path) {
   }
 
   private void unpack(Path target, Duration timeout, Subprocess.Input archive) throws IOException {
-    // tar may stop before the padding at the end.
+    // tar may exit before it reads the archive's trailing padding, so "cat" consumes the rest to
+    // avoid a broken pipe.
     String script = "cd -- \"$1\" && tar -xmf - --no-overwrite-dir && cat >/dev/null";
     check(user.shell(timeout, script, target.toString()).run(archive, InputStream::readAllBytes));
   }

@@ -220,7 +220,8 @@ class WorkspaceTest {
     for (int i = 1; i <= 20; i++) {
       String text = "state " + i;
       if (i > 2) {
-        // A task that tried to read this archive would fail.
+        // Point a superseded archive at a blob that does not exist, so that the test fails if the
+        // next task reads it.
         Artifact old = stored.get(i - 2);
         stored.set(i - 2, new Artifact(old.task(), old.depth(), new Blob("0".repeat(64), 1)));
       }

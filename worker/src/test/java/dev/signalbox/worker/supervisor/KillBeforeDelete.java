@@ -41,7 +41,7 @@ public final class KillBeforeDelete implements TempDirDeletionStrategy {
   private static boolean uses(ProcessHandle process, Path directory) {
     Path proc = Path.of("/proc", Long.toString(process.pid()));
     try {
-      // ProcessHandle.Info truncates the long command line of a JVM.
+      // Read /proc directly, because ProcessHandle.Info truncates the long command line of a JVM.
       return Files.readSymbolicLink(proc.resolve("cwd")).startsWith(directory)
           || new String(Files.readAllBytes(proc.resolve("cmdline")), StandardCharsets.UTF_8)
               .contains(directory + "/");

@@ -71,7 +71,8 @@ final class LeaseClockTest {
       nowNs.set(130 * SECOND);
       renewUntil(160);
       lease.atEnd(request(2, socket));
-      // No request is answered, so each round repeats all that are due.
+      // The fake daemon never responds, so the supervisor keeps retrying. Only request 1, whose
+      // lease has expired, may arrive; request 2 belongs to the current lease.
       for (int received = 0; received < 3; Thread.sleep(10)) {
         timers.run();
         try (SocketChannel call = daemon.accept()) {

@@ -33,7 +33,10 @@ class ChromiumCanaryTest {
     server.stop(0);
   }
 
-  /** Returns the URL of a page with this content and a strict policy. */
+  /**
+   * Serves an HTML page with this content under a strict Content-Security-Policy, and returns its
+   * URL.
+   */
   private String serve(String content) {
     byte[] page =
         """

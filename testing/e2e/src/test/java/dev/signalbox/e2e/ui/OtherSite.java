@@ -76,7 +76,10 @@ final class OtherSite implements AutoCloseable {
     exchange.close();
   }
 
-  /** Shows a link back, so that the return is a cross-site navigation as with a real provider. */
+  /**
+   * Handles an OpenID authorization request. The returned page links back to the Signalbox server,
+   * so that the browser returns by a cross-site navigation, as it would from a real provider.
+   */
   private String authorize(String query) throws IOException {
     Map<String, List<String>> request = URLUtils.parseParameters(query);
     JWTClaimsSet claims =

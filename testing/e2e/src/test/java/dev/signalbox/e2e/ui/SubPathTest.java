@@ -45,7 +45,8 @@ final class SubPathTest {
             dir.toString());
     assertThat(made.exitCode()).as(made.output()).isZero();
     client = SecuredServer.httpClient(dir.resolve("jobs.crt"));
-    // Without public-url, the server's same-origin check relies on the Host header.
+    // Start the server without the public-url setting. Its same-origin check then relies on the
+    // Host header, which the proxy must pass on correctly.
     server = SecuredServer.spawn(dir.resolve("a"), "--tls.required=false");
     Files.copy(server.caFile, dir.resolve("signalbox-ca.pem"));
   }
@@ -115,7 +116,8 @@ final class SubPathTest {
     assertThat(accepted.statusCode()).as(accepted.body()).isEqualTo(200);
     String run = "/v1/runs/" + accepted.body().replaceFirst("(?s).*\"id\":\"(r[0-9]+)\".*", "$1");
 
-    // The run is still live, so a proxy that buffers would deliver nothing.
+    // Check that the proxy does not buffer responses. The run has not ended, so its event stream
+    // stays open, and a buffering proxy would deliver nothing.
     HttpRequest events = at(run + "/events").header("Cookie", cookie).build();
     try (Stream<String> lines = client.send(events, HttpResponse.BodyHandlers.ofLines()).body()) {
       assertThat(lines.filter(line -> line.startsWith("data:")).findFirst())

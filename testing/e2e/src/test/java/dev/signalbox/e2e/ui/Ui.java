@@ -121,7 +121,10 @@ final class Ui implements AutoCloseable {
     return run;
   }
 
-  /** A line of shell, valid as a plain YAML value, that waits for {@link #release}. */
+  /**
+   * Returns a shell command that blocks a task until the test calls {@link #release} with the same
+   * gate name. The command needs no quoting in YAML.
+   */
   String waitFor(String gate) {
     return "until test -e %1$s/%2$s.gate -o ! -e %1$s; do sleep 0.1; done"
         .formatted(directory, gate);

@@ -192,7 +192,8 @@ final class UiAccessTest {
     expect(page).hasURL(origin + "/ui/jobs/etl/nightly?tab=versions");
     expect(page.locator("pre.code")).isVisible();
     Ui.assertSound(CHROMIUM, page);
-    // A live update may be in flight when the session ends.
+    // The page may be refreshing its data at the moment of the logout, so tolerate failed API
+    // requests.
     CHROMIUM.expectFailedRequests("/v1/");
     button(page, "sso:sso-user").click();
     button(page, "Log out").click();

@@ -43,7 +43,7 @@ final class UiConnectionTest {
       }
       """;
 
-  /** Makes a minute pass at once. */
+  /** JavaScript that moves the page's {@code Date.now} one minute ahead. */
   private static final String SKIP_TIME =
       "() => { const now = Date.now; Date.now = () => now() + 60_000; }";
 

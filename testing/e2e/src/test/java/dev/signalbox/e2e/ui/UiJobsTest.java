@@ -94,7 +94,10 @@ class UiJobsTest {
     expect(dialog(page)).hasCount(0);
   }
 
-  /** The last button with this name, because the backfills' buttons come after the job's. */
+  /**
+   * Finds the button that opens a dialog. If the page has buttons of this name for both the job and
+   * a backfill, this returns the backfill's, which comes last.
+   */
   private static Locator opener(Page page, String name) {
     return button(page, name).last();
   }

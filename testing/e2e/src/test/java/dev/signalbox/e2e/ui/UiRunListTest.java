@@ -64,7 +64,10 @@ class UiRunListTest {
     return ui.server().api().list(request).getRunsList();
   }
 
-  /** The runs of a paused job stay queued, and cost no process. */
+  /**
+   * Creates {@code count} runs that stay queued. Their job is paused first, so they start no
+   * processes.
+   */
   private List<String> queued(String job, int count) throws Exception {
     ui.apply(job, "script: 'true'");
     ui.rest("POST", "jobs/" + job + ":pause", "");

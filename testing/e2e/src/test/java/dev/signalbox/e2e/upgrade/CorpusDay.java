@@ -17,11 +17,15 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Simulates one day of the test jobs. Each round performs every job's next scripted step, and waits
- * for the runs that result.
+ * Simulates one day of using the jobs in the upgrade test corpus. Each job file lists the test's
+ * actions for that job. One round performs the next action of every job, and waits for the runs
+ * that result.
  */
 final class CorpusDay {
-  /** The prefix of result keys that hold a round's run count, used only to wait for the runs. */
+  /**
+   * The key prefix under which the results store the number of runs after each round. The test uses
+   * the old release's numbers only to know how many runs to wait for.
+   */
   static final String ROUND = "round ";
 
   private final CorpusServer server;

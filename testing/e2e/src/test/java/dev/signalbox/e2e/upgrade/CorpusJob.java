@@ -72,7 +72,8 @@ record CorpusJob(String text, JsonNode document) {
   /** Normalizes a key path, so that it is equal wherever a task or parameter is declared. */
   static String canonical(String key) {
     String inTask = key.replace("[]", "").replace(".wait-for.inputs.*.", ".params.*.");
-    // These task keys keep a prefix, because the job has top-level keys with the same names.
+    // Keys such as "timeout" exist for both jobs and tasks. Give the task's key the prefix
+    // ".task.", so that the two stay distinct after normalization.
     String prefix =
         inTask.matches(".*\\.(at-most|params|priority|renamed-from|timeout)")
                 && inTask.matches("\\.(tasks\\.\\*|hooks\\.[^.]+|defaults)\\.[^.]+")

@@ -7,7 +7,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** What the jobs have done, without ids, clock times and the wording of messages. */
+/**
+ * Collects the results of the test jobs from a server, for comparison between releases. Omits what
+ * may differ: ids, clock times and the wording of messages.
+ */
 final class CorpusResults {
   private final CorpusServer server;
   private final Map<String, String> results = new TreeMap<>();

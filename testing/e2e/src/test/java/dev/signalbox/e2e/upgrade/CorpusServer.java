@@ -27,7 +27,8 @@ final class CorpusServer implements AutoCloseable {
   private final TestServer server;
 
   CorpusServer(Path launcher, Path directory, CorpusDatabases databases) throws Exception {
-    // Results must not depend on the machine's time zone.
+    // Wrap the launcher in a script that sets TZ, so that results do not depend on the machine's
+    // time zone.
     Path inUtc = directory.resolve("launcher");
     String quoted = launcher.toString().replace("'", "'\\''");
     Files.writeString(inUtc, "#!/bin/sh\nexport TZ=UTC\nexec '" + quoted + "' \"$@\"\n");

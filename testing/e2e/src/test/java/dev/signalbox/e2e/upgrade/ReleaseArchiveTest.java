@@ -14,7 +14,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What a release has moved to a bucket stays readable. See testing/compat/README.md. */
+/**
+ * Checks that this build reads the data that earlier releases archived in an S3 bucket. See
+ * testing/compat/README.md.
+ */
 @Tag("slow")
 @Tag("s3")
 class ReleaseArchiveTest {

@@ -146,7 +146,8 @@ class ReleaseDataTest {
     ReleaseData data = ReleaseData.unpack(release, temp);
     try (TestServer server = data.embedded()) {
       data.assertServedBy(server);
-      // The cluster's feature level rises when the worker reconnects with this build.
+      // The cluster enables new features only when all its workers support them, so restart the
+      // fixture's worker with this build and wait for the feature level to rise.
       try (var _ =
           WorkerProcess.start(
               temp.resolve("worker"),
@@ -179,7 +180,10 @@ class ReleaseDataTest {
     }
   }
 
-  /** Filters by what started a run, which old releases stored only inside the serialized run. */
+  /**
+   * Checks that the run counts match the run list when both are filtered by cause ("manual"). That
+   * filter needs testing because old releases stored the cause only inside the serialized run.
+   */
   private static void assertCountsAgreeWithList(TestServer server) {
     ListRequest request = ListRequest.newBuilder().addCauses("manual").setPageSize(1_000).build();
     List<String> states =
@@ -230,7 +234,8 @@ class ReleaseDataTest {
   void aReplayByTheWrongRulesStopsUntilAnOperatorAcceptsIt(@TempDir Path temp) throws Exception {
     ReleaseData data = ReleaseData.unpack(FIRST, temp);
     List<Path> before = snapshots(data);
-    // This file makes the data look like the second release's, so replay uses the wrong rules.
+    // A "member" file makes this 0.1.0 data directory look as if 0.2.0 wrote it. The server then
+    // replays the Raft log with the wrong release's rules, and must fail to start.
     Files.writeString(data.data().resolve("member"), "n1\n");
     assertThatThrownBy(data::spawn)
         .hasMessageContainingAll("SB-UPGRADE-500", "in the history, but", "accept-replay");

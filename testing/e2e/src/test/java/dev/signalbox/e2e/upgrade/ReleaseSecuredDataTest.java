@@ -46,7 +46,8 @@ class ReleaseSecuredDataTest {
       server.restart();
       assertAnswersAsRecorded(server);
 
-      // One secret was set before the key was rotated, and the other after.
+      // Run a job that uses a secret in each namespace. In the fixture, one of the two secrets was
+      // stored before the encryption key was rotated, and the other after.
       for (String namespace : List.of("etl", "reports")) {
         Map<String, String> login =
             Map.of(
@@ -82,7 +83,8 @@ class ReleaseSecuredDataTest {
     try (TestServer server = release.spawn()) {
       assertAnswersAsRecorded(server);
 
-      // The namespace's OS user does not exist here, so the database stays where it was restored.
+      // The namespace's OS user does not exist on this machine, so its database cannot be moved to
+      // that user. Query the file in duckdb/restored instead.
       Map<String, String> login =
           Map.of("SIGNALBOX_SERVER", server.address(), "SIGNALBOX_TOKEN", token("admin"));
       Files.writeString(

@@ -88,7 +88,8 @@ class RollingUpgradeTest {
         assertThat(cli("submit", level3Job).err()).contains("SB-UPGRADE-412");
         assertThat(cli("job", "apply", level3Job).err()).contains("SB-UPGRADE-412");
       } else {
-        // The old release has to read these entries after the rollback.
+        // Write Raft log entries with the new build, which the old release must be able to read
+        // after the rollback below.
         succeeds("run", level3Job);
         succeeds("job", "apply", level3Job);
       }
@@ -152,7 +153,8 @@ class RollingUpgradeTest {
   WorkerProcess startOldCluster(Path temp, int size) throws Exception {
     for (int i = 0; i < size; i++) {
       addresses.add(TestServer.freeAddress());
-      // Old and new servers compare states throughout. The lease outlasts a slow restart.
+      // --compare-every makes old and new servers compare their replicated state often. The long
+      // --lease keeps workers from losing their tasks during a slow server restart.
       List<String> options =
           new ArrayList<>(
               List.of(

@@ -1,4 +1,4 @@
-/** The data and servers of earlier releases. */
+/** Tests upgrades from earlier releases, using their stored data and their real servers. */
 @NullMarked
 package dev.signalbox.e2e.upgrade;
 

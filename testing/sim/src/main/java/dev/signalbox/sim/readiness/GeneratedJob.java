@@ -68,7 +68,8 @@ record GeneratedJob(
             someOutputs(jobs, random, 1),
             List.of(),
             List.of()));
-    // "after.jobs" compares exact times, so this job copies its producer's schedule.
+    // "after.jobs" matches the runs of two jobs by exact times, so the "follows" job gets the same
+    // schedule as the job that it waits for.
     GeneratedJob first = jobs.getFirst();
     if (first.keys.contains("window")) {
       jobs.add(
@@ -89,7 +90,10 @@ record GeneratedJob(
     return List.copyOf(all.subList(0, Math.min(all.size(), 1 + random.nextInt(countMax))));
   }
 
-  /** Consumers start later, so that none needs data from before its producers' first windows. */
+  /**
+   * Returns the YAML of a random schedule. Consumers start ten days after producers, so that they
+   * never need data from before a producer's first run.
+   */
   private static String schedule(Random random, boolean producer) {
     String form =
         "schedule: {cron: '%s', timezone: %s, catchup: all, start: "

@@ -87,7 +87,7 @@ final class Observer {
     }
   }
 
-  @SuppressWarnings("ReferenceEquality") // Two writes can be equal, and each may start a run.
+  @SuppressWarnings("ReferenceEquality") // Equal writes must be distinguished by identity.
   private void compare(Run run, Start now, Start earlier) {
     Span span = now.span();
     Span other = earlier.span();

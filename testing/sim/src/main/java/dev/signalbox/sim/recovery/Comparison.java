@@ -57,8 +57,9 @@ record Comparison(Execution recovered, Run last, Consumer<String> trace) {
   }
 
   /**
-   * Ignores data that only the recovery wrote: it comes from failure handlers or branches no longer
-   * taken.
+   * Checks that the retried run left all the data that the fault-free run did. Extra data is
+   * allowed, because failure handlers and branches that the retry no longer takes may have written
+   * it.
    */
   private void compare(Execution clean, Run reference) {
     clean.world.cells.forEach(

@@ -96,7 +96,10 @@ final class Execution {
     }
   }
 
-  /** Optional tasks get no faults, because the job counts as complete without them. */
+  /**
+   * Whether a fault may be injected into the task. Optional tasks, and tasks inside them, are
+   * exempt because the run counts as complete even if they fail.
+   */
   private static boolean mayFail(Run run, int task) {
     for (int at = task; at >= 0; at = run.spec().indexOf(run.taskSpec(at).parent())) {
       int loop = run.spec().indexOf(run.taskSpec(at).fanOut().of());
@@ -122,7 +125,8 @@ final class Execution {
     if (!stopped && !fails) {
       outcome = perform(run, task, spec);
     } else {
-      // A task never fails after creating a resource, because an unreported one cannot be released.
+      // Sometimes fail the task after its side effect. "create" tasks are exempt: they would leave
+      // a resource whose id was never reported, which no teardown task could release.
       boolean afterEffect =
           random.nextBoolean()
               && spec.env().containsKey("OP")

@@ -239,8 +239,9 @@ final class GeneratedJob {
   }
 
   private void add(String id, String keys) {
-    // A task with a "first-" rule races with upstream outputs even in a clean run, so it must not
-    // use them.
+    // A task with a "first-" trigger rule starts before all its dependencies end, so the outputs
+    // that it sees depend on timing. Remove its references to them to keep its result
+    // deterministic.
     boolean races = keys.contains("when: first-") && keys.contains("OP: work");
     tasks.put(id, races ? keys.replaceAll("\\$\\{tasks[^}]*}", "") : keys);
     exits.add(id);

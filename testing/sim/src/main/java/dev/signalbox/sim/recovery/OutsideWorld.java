@@ -33,7 +33,10 @@ final class OutsideWorld {
   private final Set<String> approved = new TreeSet<>();
   private int created;
 
-  /** Approves every question, except those for the variable value {@code x2}. */
+  /**
+   * Answers an approval task. The prompt ends with the value of the variable {@code x}, and the
+   * simulated user approves unless that value is {@code x2}.
+   */
   boolean answer(String question) {
     if (!question.endsWith("x2")) {
       approved.add(question);

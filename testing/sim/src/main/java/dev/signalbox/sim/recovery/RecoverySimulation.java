@@ -107,7 +107,10 @@ public final class RecoverySimulation {
     cluster.register(job.text());
   }
 
-  /** Returns the run that resolved the failure. In 0.4.0, that was the first complete retry. */
+  /**
+   * Returns the run that made up for the failure of {@code first}, if any. Under the rules of
+   * 0.4.0, that is the earliest successful run of the whole job.
+   */
   private Optional<Run> repairer(Run first) {
     if (first.state() == RunState.SUCCEEDED || !cluster.state().level().has(Feature.RECOVERY)) {
       return cluster.history().stream().filter(RecoverySimulation::isComplete).findFirst();
@@ -133,7 +136,10 @@ public final class RecoverySimulation {
             .iterator());
   }
 
-  /** Retries the teardown tasks of leftover resources, which their runs must list as unreleased. */
+  /**
+   * Checks that each leftover resource belongs to a run that lists unreleased resources, then
+   * retries the teardown tasks of one such run. Returns false if there is nothing to release.
+   */
   private boolean releasesAny(int retry) {
     execution.world.resources.forEach(
         (resource, creator) -> {
@@ -212,7 +218,10 @@ public final class RecoverySimulation {
     return choice == 4 ? Map.of("p", "p" + random.nextInt(3)) : Map.of();
   }
 
-  /** The failed "clear" tasks. They have no outputs, so a user can do their work by hand. */
+  /**
+   * Returns the names of the failed tasks whose operation is "clear". These have no outputs that
+   * later tasks need, so the simulated user can do their work manually instead of rerunning them.
+   */
   private static List<String> failedClears(Run run) {
     return run.spec().tasks().stream()
         .filter(task -> "clear".equals(task.env().get("OP")))

@@ -95,7 +95,8 @@ public record AttemptNotes(Path directory) {
         List.of(
             VERSION,
             note.stop().map(AttemptState::name).orElse(NO_STOP),
-            // Relative, since the data directory may be moved.
+            // Store the output file's path as a relative one, because the data directory may be
+            // moved.
             directory.relativize(note.output().toAbsolutePath().normalize()),
             progress.logBegins(),
             note.sql(),
@@ -109,7 +110,10 @@ public record AttemptNotes(Path directory) {
     Files.move(next, directory.resolve(container), StandardCopyOption.ATOMIC_MOVE);
   }
 
-  /** Reads a container's recovery data. Empty if missing or unreadable; its name then finds it. */
+  /**
+   * Reads a container's recovery data, or returns empty if the file is missing or unreadable. That
+   * is safe: when the attempt is started again, the engine finds an existing container by its name.
+   */
   public Optional<Note> read(String container) {
     Path file = directory.resolve(container);
     try {

@@ -10,7 +10,9 @@ import dev.signalbox.core.text.ByteSizes;
 public final class OutOfMemory {
   private OutOfMemory() {}
 
-  /** The limit is 0 if the container had none. */
+  /**
+   * Returns the failed outcome. {@code limitBytes} is the container's memory limit, or 0 for none.
+   */
   public static Outcome of(int exitCode, long limitBytes) {
     String limit =
         limitBytes > 0 ? "its limit of " + ByteSizes.text(limitBytes) : "the machine's free memory";

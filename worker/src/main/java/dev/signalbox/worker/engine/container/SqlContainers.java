@@ -36,7 +36,8 @@ public record SqlContainers(long memoryBytesMax, long outputBytesMax) {
       return order;
     }
     Action.Sql sql = database.sql();
-    // Validate here, because a scheduled run was not checked against its queue's default engine.
+    // Check that the task can run on its container engine. The engine may be its queue's default,
+    // which was not validated if a schedule started the run.
     Optional<String> problem = Engines.problem(task);
     if (problem.isPresent()) {
       throw new CannotRunException(ErrorCode.SPEC_INVALID, problem.get());

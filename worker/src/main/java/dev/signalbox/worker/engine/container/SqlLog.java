@@ -21,7 +21,11 @@ public final class SqlLog extends LineSink {
     this.writer = writer;
   }
 
-  /** Returns a parser for the spool file, which continues where this log stopped. */
+  /**
+   * Returns a parser for the spool file, to which the SQL process writes its remaining results
+   * after it stops sending them through the container's log. The parser continues at this one's
+   * offset.
+   */
   public SqlLog rest() {
     SqlLog rest = new SqlLog(writer);
     rest.offset = offset;

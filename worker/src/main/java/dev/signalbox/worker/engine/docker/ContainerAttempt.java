@@ -177,7 +177,8 @@ final class ContainerAttempt {
         }
         return;
       } catch (IOException e) {
-        // After an interrupt, the next iteration sees the stop or the close.
+        // An interrupt means that the attempt was stopped or the engine closed, which the next loop
+        // iteration handles. Any other I/O error means that Docker is unreachable, so wait for it.
         if (!Thread.interrupted()) {
           daemonWasAway |= thread.hasStarted() && !outputWhole;
           thread.awaitEngine("Docker", "Docker is not responding", e, backoff);
@@ -285,7 +286,8 @@ final class ContainerAttempt {
       }
       synchronized (this) {
         if (thread.requestedStop().isPresent()) {
-          // A stop during the start may have found no running container.
+          // Repeat the stop request. If it was sent while the container was still starting, it had
+          // no effect.
           endContainer();
         }
       }
@@ -303,8 +305,9 @@ final class ContainerAttempt {
         return judge(state, writer);
       }
     }
-    // Podman closes the output before it records the exit. The daemon is still up, so keep
-    // following.
+    // The output stream ended, yet the container is reported as running. Podman closes the stream
+    // before it records the exit, so this is not an outage: follow the log until the container
+    // ends.
     return follow();
   }
 

@@ -67,7 +67,8 @@ final class ContainerConfig {
 
   private static void program(ObjectNode config, Action action, Container container) {
     if (action instanceof Action.Script script) {
-      // The image's own entry point expects its own arguments, not a script.
+      // Override the image's entry point, which expects its own arguments and would not run the
+      // script.
       ArrayNode argv = config.putArray("Entrypoint");
       container.entrypoint().forEach(argv::add);
       if (!script.text().startsWith("#!")) {
@@ -118,7 +119,7 @@ final class ContainerConfig {
   private static void resources(ObjectNode config, TaskSpec task) {
     ObjectNode host = config.withObject("/HostConfig");
     long memory = AttemptResources.containerBytes(task);
-    // Equal values disable swap.
+    // Docker disables swap when MemorySwap equals Memory.
     host.put("Memory", memory).put("MemorySwap", memory);
     host.put("NanoCpus", AttemptResources.containerCpuMillis(task) * 1_000_000);
     host.put("OomScoreAdj", OomScore.OF_TASKS);

@@ -87,7 +87,8 @@ record ContainerMaker(
         throw e;
       }
       if (docker.inspect(container).isEmpty()) {
-        // Docker reserves the name before the container exists, and briefly after its removal.
+        // The name is taken, but no such container exists. Docker reserves a name during creation
+        // and briefly after removal, so throw an IOException to make the caller retry.
         throw new IOException("the container " + container + " is being created or removed");
       }
       return false;
@@ -95,14 +96,16 @@ record ContainerMaker(
   }
 
   private void pull(String image) throws IOException, CannotRunException {
-    // Ping first, so that the waiting reason does not alternate while the daemon is down.
+    // Fail here if the daemon is down. Otherwise the status that users see would alternate between
+    // "being pulled" and "not responding" on every retry.
     docker.ping();
     listener.waiting(order.key(), "the image " + image + " is being pulled");
     Optional<RegistryLogin> own = RegistryLogin.of(order.task());
     List<String> problems = new ArrayList<>();
     Optional<ObjectNode> login =
         own.map(RegistryLogin::json).or(() -> storedLogin(image, problems));
-    // A stored login that has expired must not keep a public image from being pulled.
+    // If the pull fails with the credentials from "docker login", retry anonymously: they may have
+    // expired, and the image may be public.
     if (tryPull(image, login, problems)
         || (own.isEmpty()
             && login.isPresent()
@@ -118,7 +121,8 @@ record ContainerMaker(
 
   private Optional<ObjectNode> storedLogin(String image, List<String> problems) {
     if (!order.policy().runsAsServer()) {
-      // Credentials from "docker login" belong to the worker's OS user, not to this task.
+      // The task runs as another OS user, so it must not use the "docker login" credentials of the
+      // worker's user.
       return Optional.empty();
     }
     try {

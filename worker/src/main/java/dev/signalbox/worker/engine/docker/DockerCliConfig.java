@@ -122,7 +122,7 @@ public final class DockerCliConfig {
     CredentialProgram.Result result =
         CredentialProgram.run(List.of(find(helper), "get"), environment, registry);
     if (result.exitCode() != 0) {
-      // By the helpers' protocol, errors go to stdout.
+      // Docker credential helpers print their errors to stdout, so read both streams.
       String error = (result.stdout() + result.stderr()).strip().lines().findFirst().orElse("");
       if (error.startsWith("credentials not found")) {
         return Optional.empty();

@@ -135,7 +135,8 @@ public final class DockerEngine implements Engine {
   @Override
   public void renew(long endNs) {
     if (!lease.renew(endNs)) {
-      // The supervisor also removes these containers, unless it was down at the expiry.
+      // The lease expired before this renewal, so other workers may now have these tasks. Stop the
+      // containers here, in case the task supervisor was down and could not remove them.
       attempts.values().forEach(attempt -> attempt.stop(AttemptState.LOST, 0));
     }
     supervisors.renew(endNs);

@@ -89,7 +89,8 @@ record PatternCheck(Path pattern, String user) implements ProbeCheck {
   }
 
   /**
-   * Lists the matches as the OS user. Truncation affects only lists that exceed the limit anyway.
+   * Lists the matching files with a shell that runs as {@code user}. Its output is cut at twice
+   * {@code LIST_BYTES_MAX}, which affects only lists that are too long anyway.
    */
   private List<String> matchesAsUser() throws IOException, FileProblem {
     String glob = pattern.toString().replace("[", "[[]");

@@ -129,8 +129,9 @@ public final class AttemptFiles implements AttemptPlace {
   }
 
   public void remove(AttemptKey key) {
-    // The file is usually missing, which with NOFOLLOW_LINKS costs an exception inside the JDK. A
-    // dangling link therefore stays until retain() removes it.
+    // Follow links in this check, because NOFOLLOW_LINKS makes the JDK throw internally for a
+    // missing file, which is the usual case. A dangling link is therefore left for retain() to
+    // remove.
     if (Files.exists(path(key))) {
       remove(path(key));
     }

@@ -11,7 +11,10 @@ final class Renewals {
   /** Supervisors before this version disconnect when they receive a renewal. */
   private static final int LEASES_SINCE = 3;
 
-  /** Earlier versions count from when they read a renewal, and let it revive an expired lease. */
+  /**
+   * The first supervisor version that accepts an absolute lease deadline. Earlier ones count the
+   * remaining time from when they read a renewal, and let a late renewal revive an expired lease.
+   */
   private static final int DEADLINES_SINCE = 5;
 
   /** A renewal that extends the lease by less than this is not sent. */
@@ -20,7 +23,10 @@ final class Renewals {
   private Consumer<Message> supervisor = _ -> {};
   private volatile int version = Message.VERSION;
 
-  /** The lease deadline. Null until the first renewal, so the previous server's deadline stays. */
+  /**
+   * The lease deadline; null until the first renewal. While it is null nothing is sent, so the
+   * supervisor keeps the deadline that it had before this process started.
+   */
   private @Nullable Long endNs;
 
   /** Sends the lease deadline to a newly connected supervisor. Call it before starting attempts. */

@@ -394,7 +394,8 @@ final class SupervisorClient implements AutoCloseable {
     link = to;
     boolean outdated = takesNewAttempts && welcome.version() < Message.VERSION;
     synchronized (this) {
-      // Begin a new listing, to find the earlier start requests that must be resent.
+      // The ListAll request below makes the supervisor list its attempts. Number this listing, so
+      // that listed() can find the attempts missing from it and resend their start requests.
       listing++;
       replacing = false;
       inherited =

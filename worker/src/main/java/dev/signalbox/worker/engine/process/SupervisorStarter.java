@@ -22,7 +22,9 @@ import org.jspecify.annotations.Nullable;
 record SupervisorStarter(Path directory, List<String> command) {
   private static final long START_MS_MAX = 20_000;
 
-  /** The JDK's limit, which is one byte below that of Linux. */
+  /**
+   * The JDK's length limit for the path of a Unix socket, which is one byte below that of Linux.
+   */
   private static final int SOCKET_PATH_BYTES_MAX = 106;
 
   /** The only environment variables that a supervisor inherits, to keep server secrets from it. */
@@ -56,7 +58,8 @@ record SupervisorStarter(Path directory, List<String> command) {
    */
   Optional<ProcessHandle> inherited(long pid, Predicate<ProcessHandle> wanted) {
     try {
-      // In another PID namespace, the id belongs to some other process.
+      // Check the command line to confirm that the pid is the supervisor's. If the supervisor runs
+      // in another PID namespace, the pid that it reported means an unrelated process here.
       String arguments =
           Files.readString(Path.of("/proc/" + pid + "/cmdline"), StandardCharsets.ISO_8859_1);
       boolean isSupervisor = arguments.contains("/" + directory.getFileName() + "\0");

@@ -71,7 +71,11 @@ public record ValuesReader(
     }
   }
 
-  /** Parses task outputs from bytes, which must be the whole file or exceed the size limit. */
+  /**
+   * Adds the task outputs in {@code file} to the outcome. Callers may truncate the file's content
+   * only beyond {@link Outcome#VALUES_BYTES_MAX} bytes, so that an oversized file is still
+   * rejected.
+   */
   public static Outcome withValues(Outcome outcome, byte[] file, List<String> secrets) {
     try {
       if (file.length > Outcome.VALUES_BYTES_MAX) {
@@ -131,7 +135,8 @@ public record ValuesReader(
       } else if (json || values.containsKey(name)) {
         values = new TreeMap<>(Values.of(values).with(name, value).encoded());
       } else {
-        // Keep any type recorded for this output: a SQL task may write it on an earlier line.
+        // Set only the text. A SQL task may have written this output's type as a separate entry on
+        // an earlier line, and that entry must stay.
         values.put(name, text);
       }
     }

@@ -84,7 +84,9 @@ public final class WarmUpEngine implements Engine {
     return expected;
   }
 
-  /** The process ends by itself at once. */
+  /**
+   * Does nothing, because the warm-up programs ({@code true} and {@code echo}) exit immediately.
+   */
   @Override
   public void stop(AttemptKey key, StopReason reason, long graceMs) {}
 

@@ -43,7 +43,10 @@ public final class SqlEngine extends SupervisedEngine {
       Set.of(Datasource.DEFAULT, "duckdb", "sqlite", "postgresql", "postgres", "mysql", "mariadb");
   private static final long HEAP_MIB = 1024;
 
-  /** The SQL process holds about three copies of a program, at up to two bytes per character. */
+  /**
+   * The heap bytes to allow for each byte of a SQL program file. The SQL process holds about three
+   * copies of the text, at up to two bytes per character.
+   */
   private static final int HEAP_PER_FILE_BYTE = 12;
 
   /**
@@ -124,8 +127,8 @@ public final class SqlEngine extends SupervisedEngine {
     boolean serial =
         ofUser.isEmpty()
             && !needsOwnProcess(order.task())
-            // After an upgrade, an idle SQL process may not support statement retries or program
-            // files.
+            // Statement retries and program files need a new process, because a pooled one may be
+            // from before an upgrade and lack these features.
             && !sql.retryStatement()
             && programFile.isEmpty()
             && !order.task().input();
@@ -182,7 +185,8 @@ public final class SqlEngine extends SupervisedEngine {
       env.put("SIGNALBOX_SQL_COPIES", "true");
     }
     if (!order.policy().namespace().isEmpty()) {
-      // Processes are reused only with equal variables, so this keeps namespaces apart.
+      // The supervisor reuses a SQL process only for tasks with an identical environment, so this
+      // variable prevents two namespaces from sharing a process.
       env.put("SIGNALBOX_SQL_NAMESPACE", order.policy().namespace());
     }
     if (made.userDirectory().isPresent()) {
@@ -204,7 +208,8 @@ public final class SqlEngine extends SupervisedEngine {
     }
     UserDirectory directory = made.userDirectory().get();
     if (!Datasource.usesDefault(order.task())) {
-      // In-memory databases spill to this file's directory.
+      // The task does not open the default database, but in-memory databases spill to its
+      // directory. Return a path in the attempt's directory, which the task's OS user can write.
       return directory.path().resolve("default.duckdb");
     }
     if (directory.user().home().isEmpty()) {

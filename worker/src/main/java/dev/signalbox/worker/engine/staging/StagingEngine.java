@@ -87,7 +87,8 @@ public final class StagingEngine implements Engine {
     if (!transfer.isNone()) {
       engine.attach(key, attempts.computeIfAbsent(key, _ -> new Attempt(key, transfer)).workspace);
     } else if (transfer.restricted() || users.find(key).isPresent()) {
-      // Applying a policy may block, so it needs the background thread too.
+      // There are no files to transfer, but applying the namespace's policy may block. Track the
+      // attempt anyway, so that it is prepared on a background thread.
       attempts.computeIfAbsent(key, _ -> new Attempt(key, transfer));
     }
   }
@@ -236,7 +237,8 @@ public final class StagingEngine implements Engine {
       try {
         startStaged(stageWhenThereIsRoom(order));
       } catch (IOException | RuntimeException | StackOverflowError e) {
-        // One task's files and patterns must not stop the worker.
+        // Fail only this attempt, even on unchecked errors: a task's files or path patterns must
+        // not be able to crash the worker.
         IOException cause = e instanceof IOException io ? io : new IOException(e);
         endStaging(Outcome.failed(FileProblem.describe("prepare the task's files", cause)));
       } catch (InterruptedException e) {
@@ -255,7 +257,8 @@ public final class StagingEngine implements Engine {
       if (workspace.isInContainer()) {
         return workspace.stage(ContainerPolicy.apply(order));
       }
-      // Files left by an interrupted start may belong to another OS user.
+      // Remove any directory left by an interrupted start of this attempt, because it may belong to
+      // a different OS user than the policy now names.
       users.remove(key);
       if (policy.runsAsServer()) {
         placeIn(Optional.empty());
@@ -271,7 +274,8 @@ public final class StagingEngine implements Engine {
 
     private synchronized void startStaged(AttemptOrder order) {
       if (order.lease().isOver()) {
-        // Another worker may have the task by now.
+        // Do not start the task: since the lease expired, the leader may have given it to another
+        // worker.
         endStaging(
             Outcome.lost("the worker's lease expired while it was fetching the task's files"));
       } else if (phase == Phase.STAGING && wanted) {
@@ -303,7 +307,11 @@ public final class StagingEngine implements Engine {
       return stopped;
     }
 
-    /** Not synchronized: the engine may call this with a lock that its start needs. */
+    /**
+     * Handles the wrapped engine's report of the attempt's end. Making this synchronized could
+     * deadlock: the engine may call it with its own lock held, while {@code startStaged} holds this
+     * object's lock and calls the engine.
+     */
     void ended(Outcome outcome, long outputBytes, long endedMs) {
       // Container engines collect artifacts themselves, before they remove the container.
       if (workspace.isInContainer()

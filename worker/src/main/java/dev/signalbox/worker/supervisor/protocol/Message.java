@@ -200,7 +200,8 @@ public sealed interface Message {
         writeVersion(hello.version(), out);
       }
       case Welcome welcome -> {
-        // The boolean is obsolete. It used to indicate a reboot.
+        // The "false" fills an obsolete field, once a reboot flag, that must stay in the wire
+        // format.
         out.u8(2).varint(VERSION_FIRST).varint(welcome.pid()).bool(false);
         writeVersion(welcome.version(), out);
       }

@@ -24,7 +24,8 @@ public final class DockerDaemon {
   private static final long START_MS_MAX = 60_000;
   private static final FutureTask<DockerDaemon> SHARED = new FutureTask<>(DockerDaemon::new);
 
-  // Short, because a socket's path is limited to 107 bytes.
+  // The daemon's directory. The path is short because it contains Unix sockets, whose paths are
+  // limited to 107 bytes.
   private final Path root = Path.of("/tmp", "dk-" + ProcessHandle.current().pid());
   private volatile Optional<Process> containerd = Optional.empty();
   private volatile Optional<Process> dockerd = Optional.empty();
@@ -129,7 +130,8 @@ public final class DockerDaemon {
   }
 
   private Process launch(String name, String... argv) throws IOException {
-    // In its own session, so that it survives Ctrl-C until its containers are removed.
+    // Use setsid, so that Ctrl-C does not kill the daemon before the fixture has removed its
+    // containers.
     return new ProcessBuilder(Stream.concat(Stream.of("setsid"), Stream.of(argv)).toList())
         .redirectErrorStream(true)
         .redirectOutput(ProcessBuilder.Redirect.appendTo(root.resolve(name + ".log").toFile()))

@@ -20,7 +20,8 @@ record PodmanService(Path root, Process process) implements AutoCloseable {
 
   static PodmanService start() throws IOException {
     HostPrograms.requireAsRoot("podman", "catatonit", "runc", "busybox", "tar");
-    // Short, because a socket's path is limited to 107 bytes.
+    // Use a short directory path, because it will contain a Unix socket, whose path is limited to
+    // 107 bytes.
     Path root = Files.createDirectories(Path.of("/tmp", "pm-" + ProcessHandle.current().pid()));
     Files.writeString(
         root.resolve("containers.conf"),

@@ -17,7 +17,10 @@ final class AttemptFilesTest {
 
   @TempDir Path directory;
 
-  /** This test can fail only for a non-root user. */
+  /**
+   * Root can delete from read-only directories anyway, so this test is meaningful only for other
+   * users.
+   */
   @Test
   void removesReadOnlyDirectories() throws Exception {
     AttemptFiles files = new AttemptFiles(directory.resolve("work"));

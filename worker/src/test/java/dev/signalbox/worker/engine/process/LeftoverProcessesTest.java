@@ -152,7 +152,8 @@ class LeftoverProcessesTest {
 
   @Test
   void aProcessWithTheMarkOfItsRunServesLaterAttemptsAndIsKilledAfterTheLast() throws Exception {
-    // This attempt keeps the run active, so the test does not depend on the idle time.
+    // Keep another attempt of the same run alive. Otherwise the supervisor would kill the run's
+    // shared process after an idle timeout, and the test would depend on timing.
     AttemptKey other = new AttemptKey(KEY.run(), "other", 1, 2);
     TaskSpec sleep = TaskSpec.of("other", new Action.Script("echo up; exec sleep 3002"));
     engine.start(new AttemptOrder(other, "job", sleep, Map.of(), directory.resolve("other")));

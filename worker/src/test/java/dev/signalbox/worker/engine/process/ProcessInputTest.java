@@ -99,7 +99,8 @@ final class ProcessInputTest {
         reopened = true;
         reopen();
       }
-      // Overlap with bytes that were already sent.
+      // Resend up to 1,000 bytes with each part, to check that the supervisor skips duplicate
+      // input.
       int from = Math.max(0, offset - 1_000);
       byte[] part = Arrays.copyOfRange(bytes, from, Math.min(bytes.length, from + 60_001));
       InputTaken taken = send(from, part, from + part.length == bytes.length).get();
@@ -118,7 +119,8 @@ final class ProcessInputTest {
     byte[] part = new byte[InputPart.BYTES_MAX];
     long offset = 0;
     CompletableFuture<InputTaken> answer = send(offset, part, false);
-    // The pipe and the supervisor buffer only a limited amount.
+    // Send input until a part goes unacknowledged for a second, which means that the pipe and the
+    // supervisor's buffer are full.
     while (answer.thenApply(taken -> true).completeOnTimeout(false, 1, TimeUnit.SECONDS).join()) {
       offset = answer.get().offset();
       assertThat(offset).isLessThan(1 << 20);

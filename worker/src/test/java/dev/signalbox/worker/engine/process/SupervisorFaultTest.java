@@ -158,7 +158,10 @@ final class SupervisorFaultTest {
     assertThat(sleepers()).containsExactly(3002);
   }
 
-  /** Without the identifying rlimit, a process that detaches at once could outlive its attempt. */
+  /**
+   * Checks that a task starts with the RLIMIT_RTTIME value by which the supervisor recognizes its
+   * processes. If that were set later, a child that detaches at once could outlive the attempt.
+   */
   @Test
   void aTaskHasItsMarkFromItsFirstInstruction() {
     ProcessEngine engine = open();
@@ -277,7 +280,8 @@ final class SupervisorFaultTest {
   void aSocketPathThatOnlyTheJdkRejectsIsNoProblem() throws Exception {
     int length =
         SupervisorDirectory.own(worker()).resolve(SupervisorDirectory.SOCKET).toString().length();
-    // With the slash, the path has 107 bytes.
+    // Pad the socket's path to 107 bytes, counting the added slash. Linux accepts that length, but
+    // the JDK does not.
     directory = Files.createDirectories(directory.resolve("d".repeat(Math.max(1, 106 - length))));
     assertThat(open().recover(Set.of(KEY))).containsExactly(KEY);
   }

@@ -41,7 +41,10 @@ public final class SupervisorFixture {
     return argv;
   }
 
-  /** Absolute, because the supervisor works in another directory. */
+  /**
+   * Returns the class path with absolute entries, because the supervisor has another working
+   * directory.
+   */
   private static String classPath() {
     return Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator, -1))
         .map(entry -> Path.of(entry).toAbsolutePath().toString())

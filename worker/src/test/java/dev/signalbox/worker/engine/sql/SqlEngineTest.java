@@ -162,7 +162,8 @@ final class SqlEngineTest {
   }
 
   /**
-   * The number of SQL processes depends on how fast they start; WaitingOrdersTest checks the limit.
+   * Does not assert how many SQL processes serve the burst, because that depends on how fast they
+   * start. WaitingOrdersTest checks the limit on their number.
    */
   @Test
   void everyProgramOfABurstRunsOnce() throws Exception {
@@ -281,7 +282,8 @@ final class SqlEngineTest {
   @Test
   void taskMemoryLimitAppliesToEngineUpToServerLimit() throws Exception {
     TaskSpec plain = TaskSpec.of("load", new Action.Sql("memory", "shop"));
-    // A JVM would not even start with so little address space.
+    // A JVM cannot start with 64 MiB of address space, so success shows that the limit is applied
+    // to the database engine and not to the process.
     AttemptKey little = start(plain.withLimits(new ResourceLimits(64L << 20, 0, 0, 0, "")));
     assertThat(end(little).state()).isEqualTo(AttemptState.SUCCEEDED);
     assertThat(text(little)).contains("-Dsignalbox.sql.memory=64MiB");
