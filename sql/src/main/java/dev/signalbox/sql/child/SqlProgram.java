@@ -58,7 +58,10 @@ public final class SqlProgram {
   private final DuckDbs duckDbs = new DuckDbs();
   private final ReuseCheck reuse = new ReuseCheck();
 
-  /** Set only by the {@link SqlHandover}, not by the environment, which a task controls. */
+  /**
+   * Whether results may be written in column batches instead of rows. Only the parent process sets
+   * this, through {@link SqlHandover}, because a task controls the environment variables.
+   */
   private boolean columnBatches;
 
   SqlProgram(StderrLog terminal, Cancellation cancellation, OutputStream frames) {
@@ -113,9 +116,8 @@ public final class SqlProgram {
   }
 
   /**
-   * Runs programs until there are no more.
-   *
-   * @return the exit code
+   * Runs SQL programs as the parent process requests them, until there are no more.
+   * @return the process's exit code
    */
   private int serve(DataInputStream orders, OutputStream answers) throws IOException {
     while (true) {
@@ -216,7 +218,9 @@ public final class SqlProgram {
       ChainStage.enter(settings, workdir).ifPresent(runner::restrictTo);
       ModelLocation own = new ModelLocation(null, settings.getOrDefault("SIGNALBOX_RUN", ""));
       runner.storeIn(own);
-      // Never read the copy target from the environment, where a task could bypass its policy.
+      // A copy task writes the query's rows to a target. Take that target only from the parent
+      // process's settings: a task controls the environment, and could use it to bypass the access
+      // policy.
       String copy = connection.get(CopyOrder.SETTING);
       return copy == null
           ? run(runner, source, input)

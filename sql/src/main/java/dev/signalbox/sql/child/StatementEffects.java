@@ -13,11 +13,15 @@ import java.util.stream.Stream;
 final class StatementEffects {
   private static final Pattern QUERY = Pattern.compile("SELECT|WITH|VALUES|TABLE|FROM|(UN)?PIVOT");
 
-  /** Writes, locks, sequences, and functions that run SQL over another connection. */
+  /**
+   * Matches words that suggest a side effect: writes, locks, sequence updates, and functions that
+   * run SQL over another connection.
+   */
   private static final Pattern SIDE_EFFECT =
       Pattern.compile(
           "INSERT|UPDATE|DELETE|MERGE|INTO|LOCK|GET_LOCK|PG_\\w*ADVISORY\\w*|NEXTVAL|SETVAL"
-              // A SQL Server batch needs no semicolon between its statements.
+              // SQL Server needs no semicolon between statements, so these words can start another
+              // statement within what looks like one query.
               + "|EXEC|EXECUTE|CREATE|DROP|ALTER|BEGIN|COMMIT"
               + "|DBLINK\\w*|(POSTGRES|MYSQL|SQLITE|ODBC)_(EXECUTE|QUERY)");
 
@@ -49,7 +53,8 @@ final class StatementEffects {
         && !hasExecutableComment()
         && names().noneMatch(SIDE_EFFECT.asMatchPredicate())
         && !has(";")
-        // DuckDB writes named arguments with :=, where MySQL assigns to a variable.
+        // MySQL's "@x := 1" assigns a variable, which is a side effect. ":=" without "@" is
+        // allowed, because DuckDB uses it for named arguments.
         && !(has("@") && has(":", "="))
         && !has("TRUNCATE", "TABLE")
         && !has("NEXT", "VALUE");

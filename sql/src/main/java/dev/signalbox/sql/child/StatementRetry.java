@@ -97,7 +97,10 @@ final class StatementRetry {
     }
   }
 
-  /** Some errors end the transaction, so asking the database after the failure is not enough. */
+  /**
+   * Whether the setup SQL or an earlier statement may have begun a transaction, judging by its
+   * text. Asking the database is not enough, because the failure may have ended that transaction.
+   */
   private boolean mayHaveBegunTransaction(List<Statement> earlier) {
     List<Statement> setup = Splitter.split(order.sql().setup(), database.dialect()).statements();
     return Stream.concat(setup.stream(), earlier.stream())

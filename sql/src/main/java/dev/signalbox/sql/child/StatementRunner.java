@@ -105,7 +105,8 @@ final class StatementRunner {
     }
     copy.read(
         database, statement, rows -> CopiedOutputs.remove(rows, taskOutputs, statement.body().text()));
-    // No row count yet: the copy task reports it after committing to the target.
+    // The rows were copied to the copy task's target, and their count is reported only after the
+    // target commits. Return -1 for "unknown".
     return -1;
   }
 

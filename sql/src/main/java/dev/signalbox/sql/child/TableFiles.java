@@ -7,15 +7,18 @@ import java.sql.SQLException;
 import java.util.List;
 
 /**
- * Exchanges rows with the container of a TO RUN statement, as CSV files. Implemented in the {@code
- * ml} extension, which has the code for writing tables.
+ * Exchanges rows, as CSV files, with the container that a {@code SELECT … TO RUN image} statement
+ * starts. Implemented in the {@code ml} extension, which has the code for writing tables.
  */
 public interface TableFiles {
   /** Writes the selected rows, and returns their number. */
   long exportRows(ExtendedStatement.Run statement, Path file, ExtendedSql.Context context)
       throws SQLException, IOException;
 
-  /** Replaces each INTO table with its file, and returns the number of rows. */
+  /**
+   * Replaces each table in the statement's INTO clause with the rows of the corresponding CSV file,
+   * and returns the number of rows.
+   */
   long importTables(ExtendedStatement.Run statement, List<Path> files, ExtendedSql.Context context)
       throws SQLException, IOException;
 

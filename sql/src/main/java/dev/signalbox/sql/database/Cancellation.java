@@ -19,7 +19,10 @@ public final class Cancellation {
   private final Thread program;
   private CountDownLatch finished = new CountDownLatch(0);
 
-  /** A stack: a table copy runs statements on its target while its source query runs. */
+  /**
+   * The running statements, newest first. There can be several, because a table copy runs
+   * statements on the target database while its source query is still running.
+   */
   private final Deque<Running> running = new ArrayDeque<>();
 
   private final CountDownLatch asked = new CountDownLatch(1);
@@ -52,7 +55,7 @@ public final class Cancellation {
     try {
       return asked.await(timeoutMs, TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
-      // Only a cancellation interrupts this thread.
+      // Only a cancellation interrupts this thread, so report the program as cancelled.
       return true;
     }
   }
@@ -135,7 +138,8 @@ public final class Cancellation {
     try {
       statement.cancel();
     } catch (SQLException e) {
-      // The statement has just ended. The program checks cancelled() before the next one.
+      // Safe to ignore: the statement has just ended, and the thread that runs the SQL checks
+      // cancelled() before it starts the next one.
     }
   }
 }

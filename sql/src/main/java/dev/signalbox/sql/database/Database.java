@@ -22,7 +22,7 @@ import java.util.Objects;
 public sealed interface Database extends AutoCloseable permits DuckDb, JdbcDatabase {
   Dialect dialect();
 
-  /** The JDBC connection, which appears to its user to be in autocommit mode. */
+  /** The underlying JDBC connection. Callers can treat it as being in autocommit mode. */
   Connection connection();
 
   /** Makes the run's parameters available to statements as values, never as SQL text. */
@@ -87,7 +87,10 @@ public sealed interface Database extends AutoCloseable permits DuckDb, JdbcDatab
   /** Called after a statement has failed. Rolls back a transaction opened only for it. */
   default void failed() throws SQLException {}
 
-  /** Releases the database lock while the session is idle, unless the lock is still needed. */
+  /**
+   * Releases the database file's lock while an interactive session waits for input, so that other
+   * processes can use the file. Keeps the lock during a transaction.
+   */
   default void rest() throws SQLException {}
 
   /**

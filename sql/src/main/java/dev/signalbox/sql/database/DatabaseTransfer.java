@@ -92,7 +92,8 @@ public final class DatabaseTransfer {
   private String check() throws SQLException {
     Properties settings = new Properties();
     DuckDbCompatibility.SETTINGS.forEach(settings::setProperty);
-    // The file is untrusted: a team wrote it, and this check runs as an operator.
+    // Users' tasks wrote this database file, but the check runs with an operator's privileges, so
+    // deny DuckDB access to other files and to the network.
     settings.setProperty("enable_external_access", "false");
     settings.setProperty("autoinstall_known_extensions", "false");
     settings.setProperty("memory_limit", "1GB");

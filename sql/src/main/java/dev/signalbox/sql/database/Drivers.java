@@ -69,7 +69,8 @@ final class Drivers {
   }
 
   private @Nullable Connection tryEach(String url, Properties login) throws SQLException {
-    // The likely driver comes first, because loading another takes time and may print warnings.
+    // Try drivers whose class name contains the URL's scheme first, because loading an unrelated
+    // driver takes time and may print warnings.
     String hint = Datasource.kind(url).replace("hive2", "hive");
     candidates.sort(
         Comparator.comparing((Candidate each) -> !each.className().contains(hint))

@@ -78,7 +78,10 @@ public final class DropIn extends JdbcDatabase {
     params = values;
   }
 
-  /** Always false: not all databases report open transactions. They are still rolled back. */
+  /**
+   * Always false, because not all databases report an open transaction. A transaction that the
+   * program leaves open is rolled back regardless.
+   */
   @Override
   public boolean inTransaction() {
     return false;
@@ -134,7 +137,8 @@ public final class DropIn extends JdbcDatabase {
   @Override
   public long run(Statement run, dev.signalbox.sql.split.Statement statement, ResultReader reader)
       throws SQLException, IOException {
-    // A SQL Server batch has many results. Some other drivers never signal the last result.
+    // Loop over multiple results only on SQL Server, where a batch can have many. Some other
+    // drivers never signal the last result, so the loop would not end.
     if (dialect == Dialect.SQLSERVER) {
       return runAll(run, statement, reader);
     }

@@ -121,8 +121,10 @@ public final class DuckDb implements Database {
   }
 
   /**
-   * Runs a statement, and drops the empty result that DuckDB returns for commands. The driver fails
-   * on SQL times that Java cannot represent; in lists, it fails before they can be read.
+   * Runs a statement, and drops the empty "Success" result that DuckDB returns for commands such as
+   * PRAGMA.
+   * <p>The driver throws on a time that Java cannot represent, such as 24:00:00. If that time is
+   * inside a list, it throws before this code can read the value, so the statement fails.
    */
   @Override
   public long run(Statement run, dev.signalbox.sql.split.Statement statement, ResultReader reader)
@@ -205,7 +207,7 @@ public final class DuckDb implements Database {
       if (DuckDbErrors.abortsTransaction(e) && inTransaction()) {
         throw e;
       }
-      return Map.of(); // The statement itself reports the error, with its position.
+      return Map.of(); // Running the query will report this error, with its position.
     }
   }
 
@@ -215,7 +217,11 @@ public final class DuckDb implements Database {
     retrying = sql.endsWith("read only");
   }
 
-  /** Repeats the query without a streamed result. The transaction rejects any write. */
+  /**
+   * If the driver lost a streamed query's error message, returns a prefix that reruns the query
+   * under EXPLAIN ANALYZE to recover it. The rerun uses a read-only transaction, so it cannot
+   * write.
+   */
   @Override
   public String diagnosticPrefix(SQLException error) {
     String repeat = "begin transaction read only; explain analyze\n";

@@ -79,7 +79,8 @@ public final class DuckDbEngine implements AutoCloseable {
     settings.setProperty(DuckDBDriver.JDBC_STREAM_RESULTS, "true");
     settings.setProperty("memory_limit", System.getProperty("signalbox.sql.memory", "1GB"));
     settings.setProperty("threads", System.getProperty("signalbox.sql.threads", "2"));
-    // The default grows with the machine, and each SQL process starts these threads.
+    // Use a fixed thread count: DuckDB's default grows with the machine's size, and each SQL
+    // process would start that many threads.
     settings.setProperty("async_threads", "8");
     if (path.startsWith(":memory:")) {
       // An in-memory database would otherwise spill into the program's working directory.
@@ -114,7 +115,8 @@ public final class DuckDbEngine implements AutoCloseable {
 
   /** Whether the instance's observable state is the same as at its start. */
   boolean asNew() throws SQLException {
-    // Only closing the engine removes its spill directory.
+    // An instance that has spilled to disk does not count as new, because its spill directory
+    // remains until the instance is closed.
     return !Files.exists(spill) && state().equals(newState);
   }
 

@@ -9,7 +9,10 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.regex.Pattern;
 
-/** Gives lists and objects their DuckDB types. All other variables are text. */
+/**
+ * Chooses the types of the DuckDB variables that expose a run's parameters. JSON lists and objects
+ * get native DuckDB types, and all other values are text.
+ */
 final class DuckDbVariables {
   private static final Pattern LONG_NUMBER =
       Pattern.compile("[\\[,:]\\s*(-?(?=[0-9.]{16})[0-9]+(?:\\.[0-9]+)?)");

@@ -11,9 +11,9 @@ import org.duckdb.DuckDBConnection;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens DuckDB databases, one at a time. The default database and in-memory ones share an engine,
- * which is reused while its state is unchanged. A user's file gets its own instance, because its
- * path may contain options.
+ * Opens DuckDB databases, one at a time. The server's default database and in-memory databases
+ * share one DuckDB instance, which is reused while its global state is unchanged. A user's database
+ * file gets its own instance, because its path may contain driver options.
  */
 public final class DuckDbs {
   private static final int LOCKED_RETRY_MS = 100;

@@ -116,8 +116,9 @@ final class MariaDb extends JdbcDatabase {
               + "concat(',', @@session_track_system_variables, ','),"
               + " ',character_set_client,', ','), ',character_set_results,', ','))");
     } catch (SQLException e) {
-      // A server without this variable reports nothing. If the connection is lost, the program's
-      // own statement fails next.
+      // Safe to ignore: a server without session_track_system_variables does not report charset
+      // changes to the driver anyway. If the connection was lost, the user's next statement reports
+      // that.
     }
   }
 
@@ -142,7 +143,10 @@ final class MariaDb extends JdbcDatabase {
     context.setWarning(0);
   }
 
-  /** A procedure may have many results, and may fail after any. */
+  /**
+   * Runs a statement and reads all its results, because a stored procedure may return several and
+   * fail after any of them.
+   */
   @Override
   public long run(Statement run, dev.signalbox.sql.split.Statement statement, ResultReader reader)
       throws SQLException, IOException {
@@ -288,11 +292,13 @@ final class MariaDb extends JdbcDatabase {
     for (int i = 1; i < line && lineStart >= 0; i++) {
       lineStart = body.indexOf('\n', lineStart) + 1;
     }
-    // The error's "near" text extends to the end of the statement, unless the database truncates
-    // it.
+    // A syntax error quotes the SQL from the error position onwards ("near '…'"), possibly
+    // truncated. Search for that text to find the position; empty text means the end of the
+    // statement.
     String near = place.group(1);
     int at = near.isEmpty() ? body.length() : body.indexOf(near, lineStart);
-    // The reported line may be one too far because of the parser's lookahead.
+    // The parser's lookahead can make the reported line one too high, so fall back to searching the
+    // whole statement.
     at = at < 0 ? body.indexOf(near) : at;
     boolean onlyThere = near.isEmpty() || body.indexOf(near, at + 1) < 0;
     return at >= 0 && onlyThere

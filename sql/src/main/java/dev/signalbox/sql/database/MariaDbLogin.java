@@ -38,7 +38,10 @@ final class MariaDbLogin {
       "sql_mode=if(find_in_set('IGNORE_SPACE',@@global.sql_mode),@@sql_mode,"
           + "replace(@@sql_mode,'IGNORE_SPACE',''))";
 
-  /** Go driver options that do not apply here. Its other options are session variables. */
+  /**
+   * Options of Go's MySQL driver that are dropped when a Go-style URL is translated for JDBC.
+   * Unrecognized options become session variables, as they do in Go's driver.
+   */
   private static final Set<String> OF_GO =
       Set.of(
           "allowAllFiles",
@@ -204,7 +207,7 @@ final class MariaDbLogin {
       }
     }
     settings.put("useAffectedRows", Boolean.toString(!foundRows));
-    // Go's driver always requests the server's public key.
+    // Go's MySQL driver always requests the server's public key, so do the same for a Go-style URL.
     setDefault("allowPublicKeyRetrieval", "true");
   }
 

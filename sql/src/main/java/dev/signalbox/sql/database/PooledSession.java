@@ -109,7 +109,10 @@ final class PooledSession {
     return "select pg_catalog.set_config(" + name + ", " + literal(value) + ", false);";
   }
 
-  /** Hexadecimal, so that no value and no setting can change the meaning of the statement. */
+  /**
+   * Returns a SQL expression for the text. It is hex-encoded, so that neither its content nor a
+   * session setting can change how the statement is parsed.
+   */
   private static String literal(String text) {
     String hex = HexFormat.of().formatHex(text.getBytes(StandardCharsets.UTF_8));
     return "pg_catalog.convert_from(pg_catalog.decode('" + hex + "', 'hex'), 'UTF8')";

@@ -66,7 +66,8 @@ public final class Postgres extends JdbcDatabase {
     settings.putIfAbsent("ApplicationName", "signalbox");
     settings.putIfAbsent("connectTimeout", "20");
     settings.putIfAbsent("tcpKeepAlive", "true");
-    // Named statements would collide in a server session that a pooler shares.
+    // Disable named prepared statements: behind a connection pooler, their names would collide with
+    // those of other clients.
     settings.put("prepareThreshold", "0");
     PostgresSockets.install(settings);
     return new Postgres(connect("jdbc:postgresql:" + url.rest(), settings), terminal);
@@ -208,7 +209,9 @@ public final class Postgres extends JdbcDatabase {
       protocol.query(body);
       return;
     }
-    // The statement runs outside a transaction, but before the pooler can take the session back.
+    // Commit the empty transaction that reserves the pooled session, so that the statement runs
+    // outside a transaction. Both are sent before one Sync, so the pooler cannot reassign the
+    // session in between.
     ownTransaction = false;
     protocol.execute("commit");
     protocol.execute(body);
@@ -309,7 +312,10 @@ public final class Postgres extends JdbcDatabase {
     return precision == 0 ? type : type + digits(precision, columns.getScale(column));
   }
 
-  /** A value that the session writes in a style other than ISO stays text, as psql shows it. */
+  /**
+   * Returns the type name to report for a column. Dates and intervals are reported as text, as psql
+   * shows them, if the session's DateStyle or IntervalStyle is one that this code cannot parse.
+   */
   private String shownAs(String type) {
     String dateStyle = protocol.setting("DateStyle").toUpperCase(Locale.ROOT);
     boolean styled =

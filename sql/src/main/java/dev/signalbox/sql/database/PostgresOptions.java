@@ -54,7 +54,8 @@ final class PostgresOptions {
         settings.putIfAbsent("sslfactory", "org.postgresql.ssl.DefaultJavaSSLFactory");
         mode = MODES.indexOf("verify-full");
       } else if (mode != MODES.indexOf("disable")) {
-        // libpq verifies whenever it has a root certificate; the driver would not read the file.
+        // libpq verifies the server whenever it has a root certificate, so raise the mode to
+        // verify-ca. In weaker modes, the JDBC driver ignores the certificate.
         mode = Math.max(mode, MODES.indexOf("verify-ca"));
       }
     }
@@ -81,7 +82,7 @@ final class PostgresOptions {
     };
   }
 
-  /** Empty if the driver has no such option. */
+  /** Returns the JDBC driver's spelling of an option name; empty if it has no such option. */
   private static String driverName(String name) {
     for (PGProperty property : PGProperty.values()) {
       if (UrlOptions.normalized(property.getName()).equals(UrlOptions.normalized(name))) {

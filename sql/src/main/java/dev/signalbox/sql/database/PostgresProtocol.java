@@ -52,7 +52,7 @@ final class PostgresProtocol {
 
   record Completed(long rows) implements Reply {}
 
-  /** The server waits for {@link #copyIn}. */
+  /** The server has started a COPY FROM STDIN, and waits for the data from {@link #copyIn}. */
   record CopyIn() implements Reply {}
 
   /** The last reply to a query or a sync. */
@@ -145,7 +145,10 @@ final class PostgresProtocol {
     flush();
   }
 
-  /** Sends from another thread, because the server stops reading if its notices are not read. */
+  /**
+   * Sends the data of a COPY FROM STDIN on another thread. The caller must keep reading replies,
+   * because the server stops accepting data while its notices are unread.
+   */
   void copyIn(String data) {
     copySender = Thread.ofVirtual().name("copy").start(() -> sendCopy(data.getBytes(UTF_8)));
   }
@@ -174,7 +177,8 @@ final class PostgresProtocol {
       }
     } catch (IOException e) {
       SQLException lost = lost(e);
-      // A fatal error says why the server has closed the connection.
+      // If the server sent an error before closing the connection, throw that one, because it gives
+      // the reason.
       throw error == null ? lost : error;
     }
   }

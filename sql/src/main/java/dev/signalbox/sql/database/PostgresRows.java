@@ -19,7 +19,7 @@ final class PostgresRows implements Rows {
   /** Rows to read ahead. A query that fails within them has no output yet, and can be retried. */
   private static final int FIRST_ROWS = 4;
 
-  /** A longer row is not copied into a batch. */
+  /** The size of the largest row that is appended directly to a column batch. */
   private static final int ROW_BYTES_MAX = 256 * 1024;
 
   /** Types whose text from the server needs no conversion. */

@@ -51,7 +51,8 @@ final class PostgresStartupFilter extends FilterOutputStream {
     if (isStartup && message.limit() < message.getInt(0)) {
       return;
     }
-    // If the server declines a request for encryption, the startup message follows.
+    // Keep filtering after an encryption request, which is only a header: if the server declines
+    // it, the startup message follows on this stream.
     finished = message.getInt(0) != HEADER_BYTES;
     pending.reset();
     out.write(isStartup ? filtered(message.array()) : message.array());

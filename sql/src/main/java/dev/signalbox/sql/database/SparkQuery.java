@@ -43,7 +43,8 @@ record SparkQuery(String query, List<Column> columns, List<ColumnType> types) {
 
   /** Looks up the query's column types. Empty if the query should run without rewriting. */
   static Optional<SparkQuery> describe(Statement run, String query) throws SQLException {
-    // Spark has unix_micros since 3.1.
+    // The rewritten query uses unix_micros, which Spark added in 3.1, so run the query unchanged on
+    // older versions.
     if (run.getConnection()
         .getMetaData()
         .getDatabaseProductVersion()
@@ -61,7 +62,7 @@ record SparkQuery(String query, List<Column> columns, List<ColumnType> types) {
       if (!String.valueOf(e.getMessage()).matches("(?s).*(Analysis|Parse)Exception.*")) {
         throw e;
       }
-      return Optional.empty(); // The query itself gives the error, with the right position.
+      return Optional.empty(); // Running the query will report this error at the right position.
     }
     return types.stream().anyMatch(SparkQuery::isEncoded)
         ? Optional.of(new SparkQuery(query, columns, types))

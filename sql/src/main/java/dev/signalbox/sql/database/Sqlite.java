@@ -46,9 +46,11 @@ final class Sqlite extends JdbcDatabase {
       System.setProperty("org.sqlite.lib.path", library);
     }
     Properties settings = new Properties();
-    // Programs wait for each other, because SQLite allows one writer at a time.
+    // SQLite allows one writer at a time, so wait for another task's lock instead of failing at
+    // once.
     settings.setProperty("busy_timeout", BUSY_WAIT_MS);
-    // The driver would resolve a relative path against the process's initial directory.
+    // Make the path absolute: the driver would resolve it against the JVM's initial directory
+    // instead of the task's working directory.
     boolean plain = !path.isEmpty() && !path.startsWith(":") && !path.startsWith("file:");
     String absolute = plain ? Workdir.resolve(path) : path;
     Connection connection = JDBC.createConnection(JDBC.PREFIX + absolute, settings);
@@ -85,7 +87,7 @@ final class Sqlite extends JdbcDatabase {
     }
   }
 
-  /** SQLite has no stored functions. */
+  /** Always true: SQLite has no stored functions, so a query cannot write by calling one. */
   @Override
   public boolean confinesFunctions() {
     return true;

@@ -38,8 +38,8 @@ public final class StderrLog {
     // Escape control characters: errors can quote data, and clients print this text as is.
     String shown = ControlCharacters.escape(secrets.mask(text));
     err.println(shown);
-    // The task supervisor looks for the error in the last 2 KiB, so repeat a long error's first
-    // line.
+    // The supervisor process takes a failed task's message from the last 2 KiB of stderr. Repeat
+    // the first line of a long error, so that it falls within that range.
     int newline = shown.indexOf('\n');
     if (ErrorCode.isCoded(shown)
         && newline > 0

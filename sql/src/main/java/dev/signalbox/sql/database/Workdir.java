@@ -52,9 +52,13 @@ public final class Workdir {
     }
   }
 
-  /** A separate class, so that a process that runs only one program need not load it. */
+  /**
+   * The native chdir call. It is in a separate class, so that a process that never changes its
+   * directory need not load it.
+   */
   private static final class Native {
-    // The launcher allows native access; the one pointer lives as long as the call.
+    // The restricted call is safe: the launcher script enables native access, and the path's native
+    // memory stays allocated for the whole call.
     @SuppressWarnings("restricted")
     static int change(String directory) {
       Linker linker = Linker.nativeLinker();

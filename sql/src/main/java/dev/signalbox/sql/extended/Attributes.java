@@ -68,7 +68,8 @@ public final class Attributes {
   private ExtendedException unknown(Name key) {
     List<String> names = catalog.stream().map(AttributeSpec::name).toList();
     String leaf = leaf(key.text());
-    // A missing or wrong prefix is the usual mistake: n_classes for model.n_classes.
+    // Suggest a similar attribute. Also compare names without their prefixes, because a missing or
+    // wrong prefix is the usual mistake: n_classes for model.n_classes.
     String advice =
         Optional.of("train.num_boost_round")
             .filter(rounds -> leaf.equals("n_estimators") && names.contains(rounds))

@@ -2,7 +2,10 @@ package dev.signalbox.sql.extended;
 
 import java.util.List;
 
-/** The attributes of KMeans. The first three are SQLFlow's. */
+/**
+ * The WITH attributes for training a KMeans model. The first three exist for compatibility with
+ * SQLFlow.
+ */
 final class ClusterAttributes {
   static final List<AttributeSpec> ALL =
       List.of(

@@ -92,8 +92,9 @@ public final class Parser {
   }
 
   /**
-   * Rejects a TO RUN that writes a table that its query reads. Only the SQL text can be checked,
-   * because the statement's container writes to a database server directly.
+   * Rejects a {@code SELECT … TO RUN image INTO table} whose query reads one of its output tables.
+   * The check relies on the SQL text alone, because the container writes those tables directly,
+   * bypassing this process.
    */
   private static void requireUnread(Run run, Dialect dialect) {
     for (List<String> read : TableReferences.in(run.select(), dialect)) {
@@ -198,7 +199,10 @@ public final class Parser {
     return in.acceptWord("OVERWRITE");
   }
 
-  /** The selected columns are features anyway, so {@code *} adds nothing. */
+  /**
+   * Parses a COLUMN clause, which lists a model's features. Skips {@code *}, because the selected
+   * columns are features by default.
+   */
   private List<Expression> columns() {
     List<Expression> columns = new ArrayList<>();
     do {
@@ -250,7 +254,10 @@ public final class Parser {
     return new Attribute(key, ExpressionParser.value(in));
   }
 
-  /** A column is often named label, so that word needs no quotes here. */
+  /**
+   * Parses an optional {@code LABEL column} clause. The column may itself be called "label" without
+   * quotes, although that word is reserved.
+   */
   private Optional<Name> label() {
     if (!in.acceptKeyword("LABEL")) {
       return Optional.empty();

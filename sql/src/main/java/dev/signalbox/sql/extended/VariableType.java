@@ -5,7 +5,10 @@ import static java.lang.Double.POSITIVE_INFINITY;
 
 import java.util.Arrays;
 
-/** The values of {@code var_type}. A solver has no open bounds, so positive reals include 0. */
+/**
+ * The domain of an optimization statement's variable, as set by {@code var_type}. Solvers support
+ * only inclusive bounds, so the positive reals include 0.
+ */
 public enum VariableType {
   BINARY("Binary", 0, 1),
   INTEGERS("Integers", NEGATIVE_INFINITY, POSITIVE_INFINITY),

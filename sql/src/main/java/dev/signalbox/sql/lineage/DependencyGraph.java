@@ -13,7 +13,10 @@ import java.util.Optional;
  * @param nodes one for each statement, in the program's order
  */
 public record DependencyGraph(List<Node> nodes) {
-  /** The analysis is quadratic, so each statement of a longer program depends on the one before. */
+  /**
+   * The most statements that are analyzed, because the analysis takes quadratic time. In a longer
+   * program, each statement simply depends on the previous one.
+   */
   private static final int STATEMENTS_MAX = 2_000;
 
   private static final String TOO_LONG =

@@ -18,7 +18,7 @@ final class FromClauses {
       Terms.keywords(
           "SELECT WITH VALUES WHERE GROUP HAVING WINDOW QUALIFY ORDER LIMIT SET RETURNING UPDATE INTO TO FOR");
 
-  /** The statement, or a pair of brackets in it. */
+  /** One nesting level of the scan: the whole statement, or the contents of a pair of brackets. */
   private static final class Scope {
     final int start;
     boolean inFrom;

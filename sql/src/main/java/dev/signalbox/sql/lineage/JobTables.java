@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 
 /** Finds the tables that a job's SQL tasks use. Avoids JSqlParser, which servers lack. */
 public final class JobTables {
-  /** A larger SQL file is not searched. */
+  /** The size of the largest SQL file that is scanned for table names. */
   public static final int FILE_BYTES_MAX = 2 * 1024 * 1024;
 
   private record Program(Action.Sql sql, String file) {}
@@ -34,7 +34,9 @@ public final class JobTables {
   private final Function<TaskSpec, Optional<Dialect>> dialects;
   private final Function<String, String> largeFiles;
 
-  /** A cache, because the tasks of a loop share one program. */
+  /**
+   * Caches the tables of each SQL text, because all tasks expanded from one loop have the same SQL.
+   */
   private final Map<Program, TableUse> scanned = new HashMap<>();
 
   private Map<String, byte[]> files = Map.of();
@@ -71,7 +73,10 @@ public final class JobTables {
     return job.withTasks(tasks.stream().map(task -> withCheckedTables(withTables, task)).toList());
   }
 
-  /** Attributes written tables to the task that runs their data checks, if there is one. */
+  /**
+   * If this task runs the data quality checks of other tasks, records it as a producer of the
+   * tables that those tasks write. Returns any other task unchanged.
+   */
   private static TaskSpec withCheckedTables(JobSpec job, TaskSpec task) {
     if (!CheckedTasks.isChecker(task)) {
       return task;
@@ -94,8 +99,8 @@ public final class JobTables {
           TaskOption.TABLE_SOURCE,
           Datasource.of(task).isEmpty() ? Datasource.DEFAULT : Datasource.of(task));
     }
-    // A program with TO RUN is split into several tasks that each carry the whole SQL text. Only
-    // the last of them gets the tables.
+    // Skip tasks without SQL. SQL that starts containers (TO RUN) is split into a chain of tasks
+    // that each carry the whole text, so record its tables only on the last task of the chain.
     if (!(task.action() instanceof Action.Database database)
         || (RunStage.isInChain(task) && !task.env().containsKey(RunStage.EARLIER_VARIABLE))) {
       return task;

@@ -24,7 +24,9 @@ final class SqlTree {
   private final Map<String, TableName> aliases = new HashMap<>();
 
   /**
-   * @param changes whether the statement changes the tables that it names first, or only reads
+   * Collects the tables of a parsed statement.
+   * @param changes whether the statement writes its top-level tables, such as the target of an
+   * INSERT
    */
   SqlTree(Node statement, boolean changes) {
     walk(statement, Set.of(), changes);

@@ -149,7 +149,8 @@ final class TableUse {
         found = changeRows(at, from) && !terms.is(at - 1, "(");
       }
     }
-    // In a block, SELECT INTO sets a variable.
+    // Record SELECT … INTO as a table write. Skip it in a procedural block, where it sets a
+    // variable instead, except on SQL Server.
     if (!found && terms.is(0, "SELECT", "WITH") && (!inBlock || dialect == Dialect.SQLSERVER)) {
       selectInto(terms.find(0, "INTO") + 1);
     }

@@ -96,7 +96,10 @@ final class CompoundBody implements Body {
   /** Whether a statement within the routine's body may begin at the next token. */
   private boolean atStart;
 
-  /** Whether the header has been read far enough that the body may begin at any next word. */
+  /**
+   * Whether enough of a routine's or handler's header has been read that its body may begin at any
+   * following word.
+   */
   private boolean armed;
 
   private boolean pendingBegin;
@@ -114,7 +117,7 @@ final class CompoundBody implements Body {
       decideBegin(word);
     }
     if (dialect == Dialect.BIGQUERY && words == 2 && word.equals(":")) {
-      // The statement begins after its label.
+      // The first two tokens were a label ("name:"), so restart recognition at the next token.
       words = 0;
       state = State.HEAD;
       return;
@@ -249,7 +252,7 @@ final class CompoundBody implements Body {
         }
       }
       default -> {
-        // CHARACTER SET is part of a type.
+        // SET after CHARACTER is part of a type (CHARACTER SET), so it does not start the body.
         if (!STARTS.contains(word) || last.equals("CHARACTER")) {
           return false;
         }

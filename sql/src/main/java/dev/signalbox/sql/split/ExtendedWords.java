@@ -44,7 +44,8 @@ final class ExtendedWords {
       return;
     }
     if (first == First.SHOW) {
-      // SHOW TRAIN alone may ask for a setting of that name.
+      // Require a third word, the model's name: SHOW TRAIN alone may be ordinary SQL that shows a
+      // setting named "train".
       if (train && words == 3) {
         found = new Found(Verb.SHOW_TRAIN, firstAt);
       }

@@ -170,7 +170,8 @@ final class Lexer {
       end++;
     }
     if (dialect == Dialect.SNOWFLAKE && program.regionMatches(true, at, "file://", 0, 7)) {
-      // The unquoted path of a PUT may contain /*.
+      // Snowflake's PUT takes an unquoted file URL. Consume it as one token, so that a wildcard
+      // path is not mistaken for the start of a comment.
       while (end < length && !isBlank(program.charAt(end)) && !follows(end, ';')) {
         end++;
       }
@@ -220,7 +221,10 @@ final class Lexer {
     return unclosed(at, "quote (" + quote + ")");
   }
 
-  /** A backslash protects a quote in BigQuery's raw strings too. */
+  /**
+   * Returns the end of a triple-quoted string. A quote after a backslash never ends it, even in
+   * BigQuery's raw strings.
+   */
   private int tripleQuoteEnd(int at) {
     String quotes = program.substring(at, at + 3);
     for (int i = at + 3; i < length; i += follows(i, '\\') ? 2 : 1) {

@@ -9,7 +9,10 @@ final class PostgresBody implements Body {
     UNKNOWN,
     ROUTINE,
     RULE,
-    /** A COPY creates nothing, but the lines after it may be its data. */
+    /**
+     * A COPY statement. It is tracked because COPY FROM STDIN is followed by data lines, which are
+     * not SQL.
+     */
     COPY,
     OTHER
   }

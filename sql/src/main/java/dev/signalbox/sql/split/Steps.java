@@ -9,7 +9,10 @@ import java.util.regex.Pattern;
  * in strings and comments, which is safe: a false match only keeps statements in one step.
  */
 public final class Steps {
-  /** Each step takes seconds to start. The last step gets all remaining statements. */
+  /**
+   * The most steps (groups of statements) that a program is split into, because each takes seconds
+   * to start. The last step gets all remaining statements.
+   */
   static final int STEPS_MAX = 50;
 
   private static final List<Integer> ONE = List.of(1);
@@ -49,11 +52,13 @@ public final class Steps {
     return switch (database) {
       case "postgresql", "postgres" -> of(program, Dialect.POSTGRES);
       case "mysql", "mariadb" -> {
-        // Only a connection can tell MySQL from MariaDB, so both dialects must agree.
+        // Without connecting, we cannot tell MySQL from MariaDB, so split the program only if both
+        // dialects give the same steps.
         List<Integer> steps = of(program, Dialect.MYSQL);
         yield steps.equals(of(program, Dialect.MARIADB)) ? steps : ONE;
       }
-      // Other databases are embedded, or their session behaviour is not known well enough.
+      // Keep the program in one step for other databases: they are embedded, or we do not know
+      // which of their statements leave session state.
       default -> ONE;
     };
   }

@@ -23,7 +23,7 @@ public final class TableReferences {
   private static final Pattern FUNCTIONS_WITH_FROM =
       Pattern.compile("EXTRACT|SUBSTRING|TRIM|OVERLAY");
 
-  /** The query, or a pair of parentheses in it. */
+  /** One nesting level of the scan: the whole query, or the contents of a pair of parentheses. */
   private static final class Scope {
     final int start;
     final Set<String> commonTables = new HashSet<>();

@@ -1,8 +1,9 @@
 package dev.signalbox.sql.split;
 
 /**
- * SQLite: within {@code [EXPLAIN …] CREATE [TEMP|TEMPORARY] TRIGGER} only a semicolon that follows
- * {@code ; END} ends the statement, which is how its own shell sees it.
+ * Finds statement ends in SQLite. A trigger's body contains semicolons, so {@code [EXPLAIN …]
+ * CREATE [TEMP|TEMPORARY] TRIGGER} ends only at a semicolon that follows {@code ; END}, as in the
+ * sqlite3 shell.
  */
 final class TriggerBody implements Body {
   private enum At {

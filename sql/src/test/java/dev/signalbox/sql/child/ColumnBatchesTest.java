@@ -140,7 +140,8 @@ class ColumnBatchesTest {
 
   @Test
   void aResultThatFitsTheLimitAsRowsAlsoFitsAsBatches() throws Exception {
-    // 5 MB as rows, and 80 MB as batches.
+    // This query's result takes 5 MB as rows, but 80 MB as column batches, which would exceed the
+    // 64 MiB output limit set below.
     String nulls = "select " + "null::hugeint, ".repeat(49) + "1 from range(100000);";
 
     Result result =

@@ -16,7 +16,10 @@ abstract class DriverContract extends DatabaseContract {
   /** Lines of an expression, its logical type and its value as JSON, separated by " | ". */
   abstract String typedValues();
 
-  /** Two statements that only the database's own dialect splits correctly. The second gives 2. */
+  /**
+   * Returns two SQL statements that are split correctly only with this database's dialect. The
+   * second one must select the number 2.
+   */
   abstract String trickyProgram();
 
   @Override

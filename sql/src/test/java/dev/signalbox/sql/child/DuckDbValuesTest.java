@@ -58,7 +58,8 @@ class DuckDbValuesTest {
           text("time '12:34:56.789'", "TIME", Kind.TIME, "12:34:56.789"),
           text("time '24:00:00'", "TIME", Kind.TIME, "24:00:00"),
           text("'01:02:03+02'::timetz", "TIME WITH TIME ZONE", Kind.TIME, "01:02:03+02:00"),
-          // This local time does not exist in Central Europe, because of daylight saving time.
+          // Daylight saving time skips this local time in Central Europe, so a conversion through
+          // that time zone would change the value.
           text(
               "timestamp '2020-03-29 02:30:00'",
               "TIMESTAMP",

@@ -151,7 +151,8 @@ class DuckDbsTest {
     String query =
         "select cast(case when i > 600000 then 'x' || i else '1' end as int)"
             + " from range(700000) r(i)";
-    // The error races with the fetch.
+    // Repeat, because the moment at which DuckDB hits the failing cast, relative to the fetching of
+    // rows, varies from run to run.
     for (int i = 0; i < 60; i++) {
       try (DuckDb database = duckDbs.openUrl(":memory:", path.toString(), terminal);
           Statement run = database.statement(query)) {

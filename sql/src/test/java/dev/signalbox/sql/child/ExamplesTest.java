@@ -15,7 +15,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The numbers here were computed from the CSV file by other means than SQL. */
+/**
+ * Runs the SQL examples. The expected numbers were computed from the examples' CSV file
+ * independently, without SQL.
+ */
 @Timeout(120)
 class ExamplesTest {
   private static final Path EXAMPLES = Path.of("..", "examples").toAbsolutePath().normalize();

@@ -35,7 +35,8 @@ final class ExtendedStatementsTest {
 
   @Test
   void aBuildWithoutMlRunsNothing() throws Exception {
-    // With a JVM option, the SQL process uses this module's class path, which lacks ml.
+    // Passing any JVM option makes the fixture start the SQL process from this module's class path,
+    // which lacks the ml extension.
     Result result = Setup.in(dir).run("select 1; show train m", "-Xshare:auto");
     assertThat(result.frames()).isEmpty();
     assertThat(result.stderr()).startsWith("SB-SQL-501: this installation cannot run extended");

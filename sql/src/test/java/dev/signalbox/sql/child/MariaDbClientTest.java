@@ -64,7 +64,10 @@ class MariaDbClientTest {
     assertThat(run("set names gbk; select 1").stderr()).contains("changed to 'gbk'");
   }
 
-  /** The server has no TLS. */
+  /**
+   * The test server has no TLS, so a URL that requires TLS must fail instead of connecting
+   * unencrypted.
+   */
   @ParameterizedTest
   @CsvSource({
     "'', connected",

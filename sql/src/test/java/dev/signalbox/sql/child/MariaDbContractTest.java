@@ -363,7 +363,8 @@ class MariaDbContractTest extends DatabaseContract {
     assertThat(result.stderr())
         .startsWith("SB-SQL-422: statement 2 failed at line 3, column 9: You have an error")
         .contains("\n  3 |   3 frm nope wher x\n    |         ^\n");
-    // MariaDB reports the line of the lookahead token.
+    // MariaDB reports the line of its lookahead token, which is line 2 here. Our message must still
+    // point to line 1.
     assertThat(run("select '😀', foo bar baz\n from\t1x").stderr())
         .startsWith("SB-SQL-422: statement 1 failed at line 1, column 21: You have an error");
   }

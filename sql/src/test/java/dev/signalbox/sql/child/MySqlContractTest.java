@@ -96,7 +96,10 @@ class MySqlContractTest extends DatabaseContract {
         + " select /*+ SET_VAR(cte_max_recursion_depth = 2M) */ i from n";
   }
 
-  /** SLEEP alone in a query would succeed when it is interrupted. */
+  /**
+   * SLEEP is in the WHERE clause, because a plain SELECT SLEEP(…) succeeds instead of failing when
+   * it is cancelled.
+   */
   @Override
   String endless() {
     return "select 1 from mysql.user where sleep(600)";

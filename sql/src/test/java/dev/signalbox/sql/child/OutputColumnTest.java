@@ -34,7 +34,8 @@ final class OutputColumnTest {
               .limit(random.nextInt(4))
               .toList();
       if (rows.size() == 1 && rows.getFirst().matches("\\S*,\\S*")) {
-        // Skip a single row with commas, which is documented to be read as a list.
+        // Skip this case: by design, a task output with one row such as "a,b" is read back as a
+        // list of several items, so it does not round-trip.
         continue;
       }
       OutputColumn column = new OutputColumn(0, "v", "select name from shops");

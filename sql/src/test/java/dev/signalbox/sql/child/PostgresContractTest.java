@@ -414,7 +414,10 @@ class PostgresContractTest extends DatabaseContract {
         .isEqualTo(8 * line.length());
   }
 
-  /** The server has no TLS. */
+  /**
+   * The test server has no TLS, so a URL that requires TLS must fail instead of connecting
+   * unencrypted.
+   */
   @ParameterizedTest
   @CsvSource({
     "sslmode=require, SB-SQL-503",

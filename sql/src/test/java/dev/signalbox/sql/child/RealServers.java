@@ -76,7 +76,8 @@ public final class RealServers {
         // On a busy machine, generating the TLS key can exceed MariaDB4j's start timeout of 30 s.
         config.addArg("--skip-ssl");
         Path setup = Files.createTempFile("mariadb", ".sql");
-        // Root can only use the Unix socket, and the anonymous user would match any login.
+        // Create the user "tester", because root can log in only over the Unix socket. Drop the
+        // anonymous user, which would otherwise match that login.
         Files.writeString(
             setup,
             """

@@ -159,7 +159,8 @@ public final class SqlChild {
   private static SqlChild begin(
       Path order, Path workdir, Map<String, String> env, boolean input, String... jvmFlags)
       throws IOException {
-    // The launcher's start-up cache saves most of a short program's time. It needs a current build.
+    // Use the launcher script if an up-to-date build provides one, because its JVM start-up cache
+    // saves most of a short test's time.
     String launcher = System.getProperty("signalbox.test.launcher", "");
     List<String> command =
         launcher.isEmpty() || jvmFlags.length > 0

@@ -170,7 +170,8 @@ class SqlProgramTest {
   void errorPositionIsCorrectAfterCharactersOfAnyWidth() throws Exception {
     assertThat(Setup.in(dir).run("select 1; select '日本é', nope").stderr())
         .contains("at line 1, column 25:");
-    // The driver garbles this message and drops the caret, but the name is unique in the SQL.
+    // With emoji, DuckDB's driver garbles the error message and drops its position marker. The
+    // position is still found, because the unknown name occurs only once in the line.
     assertThat(Setup.in(dir).run("select 1;\nselect '😀', \"no😀pe\"").stderr())
         .contains("failed at line 2, column 13: Binder Error: Referenced column \"no😀pe\"")
         .doesNotContain("LINE");

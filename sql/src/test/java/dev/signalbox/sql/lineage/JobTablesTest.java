@@ -98,7 +98,8 @@ hive | insert overwrite table t partition (d = 1) select * from a | a | t
     String source = kind + "://127.0.0.1/db";
     assertThat(tables(task(program, source)))
         .isEqualTo(new DatasetUse(names(reads), names(writes)));
-    // An incomplete program must not break the registration of its job.
+    // Every truncation of the SQL must still yield valid table names, because an invalid name would
+    // make registering the job fail.
     for (int end = 1; end < program.length(); end++) {
       assertThat(tables(task(program.substring(0, end), source)).produces())
           .allMatch(Bounds::isName);

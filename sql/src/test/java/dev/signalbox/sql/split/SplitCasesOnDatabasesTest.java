@@ -30,7 +30,8 @@ class SplitCasesOnDatabasesTest {
   void postgres() throws Exception {
     String url = "jdbc:postgresql://localhost:" + RealServers.postgresPort() + "/";
     runAll(Dialect.POSTGRES, created(url, "postgres", "postgres", ""));
-    // The server accepts this syntax, but the JDBC driver's own splitter does not.
+    // Check that PostgreSQL accepts an E'…' string continued on the next line. It is wrapped in DO,
+    // because the JDBC driver would split it incorrectly.
     try (Connection connection = DriverManager.getConnection(url + "postgres", "postgres", "");
         Statement run = connection.createStatement()) {
       run.execute("DO $d$ BEGIN EXECUTE $e$ SELECT E'a'\n 'b\\';c' $e$; END $d$");

@@ -81,7 +81,8 @@ final class ArchivedTails {
     double[][] ms = new double[2][samples];
     for (int i = 0; i < samples; i++) {
       Thread.sleep(pauseMs);
-      // The first call after a pause is slower, whichever log it reads.
+      // Make one unmeasured call, because the first call after a pause is slower, whichever log it
+      // reads.
       LogTails.tailMs(server, runs.getLast());
       for (int run : List.of(i % 2, 1 - i % 2)) {
         ms[run][i] = LogTails.tailMs(server, runs.get(run));

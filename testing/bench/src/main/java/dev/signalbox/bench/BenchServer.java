@@ -59,7 +59,10 @@ final class BenchServer implements AutoCloseable {
     return startFrom(Build.current(), dataDir, more);
   }
 
-  /** Waits for the server's JIT warm-up, which would compete with a load that submits no runs. */
+  /**
+   * Waits until the server has finished its background JIT warm-up, which would otherwise compete
+   * for CPU with a benchmark that submits no runs.
+   */
   BenchServer afterWarmUp() throws IOException, InterruptedException {
     long beganNs = System.nanoTime();
     Thread.sleep(2_000);

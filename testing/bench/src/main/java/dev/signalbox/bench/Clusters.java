@@ -9,7 +9,10 @@ final class Clusters {
   private static final int KILLS = Integer.getInteger("signalbox.kills", 20);
   private static final int STARTS = 5;
 
-  /** One batch below the limit of a million, which also counts the run that blocks the queue. */
+  /**
+   * The number of queued runs. It is one batch of submissions below the server's limit of a million
+   * unfinished runs, to leave room for the run that blocks the queue.
+   */
   private static final int LIVE_RUNS = 999_500;
 
   private Clusters() {}
@@ -44,7 +47,8 @@ final class Clusters {
       server.park("parked");
       long live = 0;
       while (live < LIVE_RUNS) {
-        // A batch may be rejected while the leader changes.
+        // Submissions may be rejected during a leader change, so recount and submit more until the
+        // target is reached.
         Memory.fill(server, (int) Math.max(500, LIVE_RUNS - live));
         live =
             cluster

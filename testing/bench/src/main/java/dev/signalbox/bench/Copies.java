@@ -10,7 +10,10 @@ final class Copies {
     return measure("time");
   }
 
-  /** DuckDB caches the tables that it reads and writes up to sql.memory, so that is set low. */
+  /**
+   * Measures the memory use of table copies. Sets a low {@code sql.memory}, because DuckDB caches
+   * the tables that it reads and writes up to that limit.
+   */
   static List<Figure> memory() throws Exception {
     return measure("memory", "--sql.memory", "64MiB");
   }

@@ -81,8 +81,9 @@ final class DatasetLatency {
   }
 
   /**
-   * Times alternating updates of two datasets, with few and with many pending time windows. The
-   * windows stay pending because each consumer lacks its second input.
+   * Compares the latency of updating a dataset that has 100 pending updates with one that has
+   * 10,000, each for a different day. The updates stay pending because their consumer job also
+   * waits for the dataset "late", which is never updated.
    */
   private static Figure besidePendingWindows(BenchServer server) {
     apply(
@@ -99,7 +100,8 @@ final class DatasetLatency {
             .toList();
     double[][] ms = new double[2][SAMPLES];
     for (int i = 0; i < SAMPLES; i++) {
-      // Reuse time windows that are already pending, so that the pending counts stay constant.
+      // Update days that already have a pending update, so that the backlogs do not grow during the
+      // measurement.
       List<UpdateDatasetRequest> both = List.of(update("few", i % 100), update("many", 33 * i));
       for (int side = 0; side < both.size(); side++) {
         long beganNs = System.nanoTime();

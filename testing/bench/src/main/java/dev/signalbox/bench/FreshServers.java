@@ -58,7 +58,10 @@ final class FreshServers {
     return figures;
   }
 
-  /** A warm cluster has been idle for 30 s, and has then served a first batch of runs. */
+  /**
+   * Starts a cluster and measures it. If {@code warm}, the cluster first idles for 30 s and
+   * executes one unmeasured batch of runs.
+   */
   private static Map<Metric, Double> measure(
       Scheduler.Launcher launcher, boolean warm, StartSignals signals) throws Exception {
     Map<Metric, Double> values = new EnumMap<>(Metric.class);

@@ -11,8 +11,8 @@ import java.nio.charset.StandardCharsets;
 import javax.net.SocketFactory;
 
 /**
- * One HTTP/1.1 keep-alive connection. The JDK's client would take a large share of the cores from
- * the measured servers until it is compiled.
+ * A minimal HTTP/1.1 keep-alive client. It replaces the JDK's HttpClient, which uses so much CPU
+ * before it is JIT-compiled that it would slow the servers being measured.
  */
 final class HttpConnection implements Closeable {
   private static final int TIMEOUT_MS = 60_000;

@@ -74,7 +74,7 @@ final class LogTails {
         .getId();
   }
 
-  /** Waits without reading the output. */
+  /** Waits for the run to end without reading its output, and returns the run's id. */
   private String finished(String run) throws InterruptedException {
     GetRequest request = GetRequest.newBuilder().setRun(run).build();
     while (!cluster.servers().getFirst().blocking().get(request).hasEndTime()) {

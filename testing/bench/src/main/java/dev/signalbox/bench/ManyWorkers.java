@@ -102,12 +102,14 @@ final class ManyWorkers {
     BenchServer leader = cluster.leader();
     leader.kill();
     long killedNs = BootClock.nanos();
-    // Only a lease that was requested after the kill ends this late.
+    // Wait until every worker has renewed its lease with the new leader. A lease that expires more
+    // than one lease period after the kill must have been requested after it.
     fleet.awaitLeasesBeyond(killedNs + LEASE.toNanos());
     double failoverMs = (BootClock.nanos() - killedNs) / 1e6;
     BenchServer survivor =
         cluster.servers().stream().filter(each -> !each.equals(leader)).findFirst().orElseThrow();
-    // A lost attempt ends its run, even if its worker has not been notified.
+    // The long tasks never finish, so a run that has ended was lost in the failover. Count these on
+    // the server too, because their workers may not have been notified.
     long ended = RUNNING - liveRuns(survivor);
     SimulatedWorker.Counts counts = fleet.counts();
     long lostAttempts = Math.max(ended, counts.lostAttempts().sum());

@@ -16,7 +16,8 @@ final class Memory {
   static List<Figure> idle() throws Exception {
     try (BenchServer server = BenchServer.start(BenchServer.newDataDir()).afterWarmUp()) {
       server.blocking().run(BenchServer.command("default", "true"));
-      // The JVMs return free native memory every five seconds.
+      // Wait before measuring, because the server and its task supervisor return free native memory
+      // to the OS only every five seconds.
       Thread.sleep(6_000);
       double residentMb = 0;
       double anonymousMb = 0;

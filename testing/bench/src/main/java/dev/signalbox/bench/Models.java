@@ -121,7 +121,8 @@ final class Models {
       List<ProcessHandle> processes = List.of();
       double cpuSeconds = 0;
       double peakBytes = 0;
-      // The process may exit with its program, so it is sampled while it runs.
+      // Sample the SQL process's CPU time and peak memory while it runs, because it may exit as
+      // soon as the SQL has finished.
       while (!endedNs.isDone()) {
         Thread.sleep(SAMPLE_MS);
         processes = processes.isEmpty() ? sqlProcesses(server) : processes;

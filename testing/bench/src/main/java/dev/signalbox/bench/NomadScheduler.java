@@ -127,7 +127,10 @@ final class NomadScheduler implements Scheduler {
     return submissions.get(index % submissions.size());
   }
 
-  /** The agents alone. The helper processes that Nomad starts for each task end with it. */
+  /**
+   * Returns only the Nomad agents. Nomad's per-task helper processes are left out, because each
+   * exits when its task ends.
+   */
   @Override
   public List<ProcessHandle> processes() {
     return agents.stream().map(Process::toHandle).toList();

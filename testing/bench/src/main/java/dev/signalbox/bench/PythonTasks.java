@@ -86,7 +86,7 @@ final class PythonTasks {
     RunRequest request =
         RunRequest.newBuilder().setDocument(JobDocument.newBuilder().setText(job)).build();
     double[][] times = new double[2][count];
-    // The first round builds the environment, and the second overwrites its times.
+    // Round -1 is a warm-up that builds the Python environment. Round 0 overwrites its timings.
     for (int round = -1; round < count; round++) {
       long beganNs = System.nanoTime();
       JobStatus status = server.fetchAll(server.blocking().run(request).getToken()).getJobStatus();

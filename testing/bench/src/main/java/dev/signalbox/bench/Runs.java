@@ -71,7 +71,8 @@ final class Runs {
             .setQueue("default")
             .setPageSize(1)
             .build();
-    // Runs start in order, so the newest live run is among the last to end.
+    // Repeatedly wait for the newest unfinished run. Runs start in submission order, so it is among
+    // the last to end, and few calls are needed.
     List<Run> newest = server.blocking().list(live).getRunsList();
     while (!newest.isEmpty()) {
       server.fetchAll(Objects.requireNonNull(tokens.get(newest.getFirst().getId())));

@@ -34,7 +34,7 @@ final class SignalboxScheduler implements Scheduler {
     SignalboxScheduler cluster = new SignalboxScheduler(build);
     Path credentials = cluster.bootstrap.resolve("servers");
     build.run("auth bootstrap " + credentials);
-    // The client's TLS code loads while the servers start.
+    // Set up the client's TLS now, so that loading its classes is not part of a measurement.
     SocketFactory tls = trusting(credentials.resolve("ca.crt"));
     List<String> addresses =
         BenchCluster.freePorts(count).stream().map(port -> "127.0.0.1:" + port).toList();

@@ -48,7 +48,10 @@ final class SimulatedWorker implements WorkerPort {
   private final Counts counts;
   private final Set<AttemptKey> running = ConcurrentHashMap.newKeySet();
 
-  /** Fencing tokens of the short attempts received, to detect those that a new session resends. */
+  /**
+   * The fencing tokens (unique ids) of the {@code true} attempts received so far, to recognize
+   * those that the server sends again after a reconnect.
+   */
   private final Set<Long> seen = ConcurrentHashMap.newKeySet();
 
   private volatile @Nullable ServerSession session;

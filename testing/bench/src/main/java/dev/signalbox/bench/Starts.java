@@ -76,7 +76,8 @@ final class Starts {
 
   static List<Figure> restartWithHistory() throws Exception {
     Path dataDir = BenchServer.newDataDir();
-    // The Raft log must reach the index that the synthetic history records.
+    // Submit some runs to grow the Raft log. fill() tags its fake finished runs with log indexes,
+    // which must not be beyond the end of the real log.
     BenchServer first = BenchServer.start(dataDir, "--queues.parked.concurrency", "1");
     for (int i = 0; i < 40; i++) {
       first.blocking().run(BenchServer.command("parked", "true"));

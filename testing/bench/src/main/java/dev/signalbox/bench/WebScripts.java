@@ -53,7 +53,8 @@ final class WebScripts {
         .map(ClassPath.ResourceInfo::getResourceName)
         .filter(name -> name.startsWith(RESOURCES) && name.endsWith(".js"))
         .map(name -> name.substring(RESOURCES.length()))
-        // The server links the UI's other modules into main.js.
+        // Keep only the libraries and main.js, because the server bundles the UI's other modules
+        // into main.js.
         .filter(name -> name.startsWith("lib/") || name.equals("main.js"))
         .toList();
   }

@@ -46,7 +46,7 @@ final class ArchitectureTest {
       new ClassFileImporter()
           .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
           .withImportOption(location -> !location.contains("/dev/signalbox/testrunner/"))
-          // Generated, and larger than all other modules together.
+          // Skip the api module: it is generated code, and larger than all other modules together.
           .withImportOption(location -> !location.contains("/dev/signalbox/api/"))
           .importPackages("dev.signalbox");
 
@@ -352,7 +352,10 @@ final class ArchitectureTest {
     corePurity().check(product());
   }
 
-  /** The supervisor keeps running across server upgrades, and must stay small. */
+  /**
+   * The supervisor, the process that starts and watches tasks, keeps running across server upgrades
+   * and must stay small, so its dependencies are restricted.
+   */
   @Test
   void theSupervisorUsesOnlyTheJdkCoreAndRows() {
     String[] own = {ROOT + "worker.supervisor..", ROOT + "worker.posix", ROOT + "worker.output"};
@@ -446,7 +449,10 @@ final class ArchitectureTest {
     assertThat(usesOnlyItsDirections("core").evaluate(one).hasViolation()).isTrue();
   }
 
-  /** The code outside core.level and core.compat that may inspect the cluster's feature level. */
+  /**
+   * The code outside core.level and core.compat that may branch on the cluster's feature level, the
+   * version number that enables new behaviour once all servers support it.
+   */
   private static final Set<String> MAY_ASK_THE_LEVEL =
       Set.of(
           // Serializers, whose format depends on the feature level.

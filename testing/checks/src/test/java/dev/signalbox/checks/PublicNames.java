@@ -92,7 +92,8 @@ final class PublicNames {
     var aliases = tree.getDeclaredField("ALIASES");
     aliases.setAccessible(true);
     ((Map<?, ?>) aliases.get(null)).keySet().forEach(alias -> names.add("signalbox " + alias));
-    // The client's server and worker commands only print help; ConfigLoader parses the real flags.
+    // The CLI's "server" and "worker" commands exist only to print help, so replace their flags
+    // with those that ConfigLoader, the real parser, accepts.
     names.removeIf(name -> name.matches("signalbox (server|worker) .*"));
     SortedSet<String> flags = new TreeSet<>(configKeys);
     flags.addAll(List.of("config", "local"));
@@ -114,7 +115,10 @@ final class PublicNames {
     command.getSubcommands().forEach((name, sub) -> addCommands(path + " " + name, sub, names));
   }
 
-  /** JobSchemaTest checks that the schema has exactly the keys that the parser accepts. */
+  /**
+   * Collects the job file's keys and enum values from its JSON schema. The schema can stand in for
+   * the parser, because JobSchemaTest checks that they accept the same keys.
+   */
   private static void addJobKeys(
       JsonNode schema, JsonNode node, String path, SortedSet<String> names) {
     for (var property : node.path("properties").properties()) {

@@ -65,7 +65,11 @@ record Chaos(
     this(seed, duration, faults, bug, Launcher.root(), false);
   }
 
-  /** A longer lease allows a longer supervisor stall. All other faults must outlast the lease. */
+  /**
+   * The duration of a worker's lease on its tasks. It is short, so that faults can outlast it. A
+   * supervisor stall must instead fit within the lease, so a test of only that fault uses a longer
+   * one.
+   */
   int leaseMs() {
     return faults.equals(List.of(Kind.STALLED_SUPERVISOR)) ? 6_000 : 4_000;
   }

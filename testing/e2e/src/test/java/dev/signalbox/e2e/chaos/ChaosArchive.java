@@ -24,8 +24,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * The option {@code --archive on}: a bucket that is down during every second fault, and a
- * replacement of the CA with one step after each fault.
+ * Implements the chaos test's option {@code --archive on}. Servers archive task output to an S3
+ * bucket, which is stopped during every second fault. The cluster's certificate authority is also
+ * replaced, one step after each fault.
  */
 final class ChaosArchive implements AutoCloseable {
   private static final int CA_STEPS = 3;
@@ -90,7 +91,10 @@ final class ChaosArchive implements AutoCloseable {
         "--archive.after=5s");
   }
 
-  /** Clients with a CA file need the next CA in advance. */
+  /**
+   * Creates the replacement certificate authority, and makes the test's clients trust both it and
+   * the current one, so that they can still connect after the switch.
+   */
   void prepare() throws Exception {
     Shell.run(
             "\"$0\" auth bootstrap \"$1\" && cat \"$1/ca.crt\" \"$2/ca.crt\" >\"$1/both.pem\"",
@@ -162,8 +166,8 @@ final class ChaosArchive implements AutoCloseable {
   }
 
   /**
-   * Makes the final checks read from the bucket. Only the output of lost attempts stays on the
-   * servers.
+   * Waits until the servers have moved task output to the S3 bucket, so that the final checks read
+   * it from there. Only the output of attempts in the state LOST stays on the servers.
    */
   void awaitMoved() throws Exception {
     for (Machine server : machines.servers()) {

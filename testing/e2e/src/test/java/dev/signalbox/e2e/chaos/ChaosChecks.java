@@ -123,7 +123,8 @@ final class ChaosChecks {
             report.violation("I4", "%s was %s, and is %s", id, seen.end(), run.getState());
           }
         });
-    // ChaosLoad repeats each request until it is acknowledged, so any other run is a duplicate.
+    // Look for duplicate runs. ChaosLoad retries each submission until it gets a run id, so a run
+    // of its jobs that no client knows about must be a duplicate.
     Set<String> recorded = new HashSet<>();
     for (Run run : runs.values()) {
       if (ChaosJob.of(run.getName()) == ChaosJob.RECORDED) {
@@ -157,7 +158,10 @@ final class ChaosChecks {
     }
   }
 
-  /** Only the last attempt decides a task: a late report of an earlier one changes nothing. */
+  /**
+   * Checks that a task's state follows from its last attempt. A late report from an earlier attempt
+   * must not have changed it.
+   */
   private void checkResult(Run run, Task task) {
     List<String> states = task.getAttemptsList().stream().map(Attempt::getState).toList();
     int success = states.indexOf("SUCCEEDED");
@@ -272,7 +276,8 @@ final class ChaosChecks {
     if (!attempt.getState().equals("LOST")) {
       return before.equals(printed) && after.equals(printed);
     }
-    // A lost attempt's output has only one copy, which is lost if its server is replaced.
+    // A LOST attempt's output may be any prefix of what it printed. It is not replicated, so it may
+    // even shrink between reads if the server that stored it was replaced.
     return startsWith(printed, before)
         && startsWith(printed, after)
         && (startsWith(after, before) || !members.contains(attempt.getWorker()));
@@ -289,7 +294,10 @@ final class ChaosChecks {
         .toList();
   }
 
-  /** Only standard output: bash reports on standard error when its child is killed. */
+  /**
+   * Returns an attempt's stdout lines. Ignores stderr, where bash adds a message when a fault kills
+   * its child process.
+   */
   private static List<String> lines(List<Response> responses, Task task, Attempt attempt) {
     return responses.stream()
         .filter(each -> each.getLog().getStream() == Stream.STDOUT)

@@ -59,7 +59,10 @@ final class ChaosDatasets {
     this.report = report;
   }
 
-  /** Fills in the placeholder of a {@link ChaosJob}'s document. */
+  /**
+   * Replaces PRODUCES in a {@link ChaosJob}'s YAML with a declaration that it updates the dataset
+   * "made", or with a no-op if datasets are disabled.
+   */
   String withProducers(String document) {
     return document.replace("PRODUCES", enabled ? "produces: [made]" : "env: {}");
   }
@@ -114,7 +117,8 @@ final class ChaosDatasets {
     if (!enabled) {
       return true;
     }
-    // Release pending dataset updates, which stay blocked if the producer's last run failed.
+    // A consumer job does not start while its producer's latest run has failed. Override that wait,
+    // so that its pending dataset updates are delivered.
     var _ = call(api -> api.releaseWaits(ReleaseWaitsRequest.newBuilder().setJob(ANY).build()));
     return trigger(ANY).getPending() == 0
         && trigger(ALL).getReasonsList().stream()

@@ -54,16 +54,19 @@ final class ChaosFaults {
     }
   }
 
-  /** Shorter than the lease, so tasks survive. */
+  /** The duration of a short fault. It is less than a worker's lease, so running tasks survive. */
   private static final int SHORT_MS = 1_000;
 
-  /** Longer than the lease, its margin and an election, so tasks start again elsewhere. */
+  /**
+   * The duration of a long fault. It exceeds a worker's lease plus the safety margin and an
+   * election, so the affected tasks restart on another server.
+   */
   private static final int LONG_MS = 7_000;
 
-  /** Longer than the timeout of calls between servers. */
+  /** A network delay that makes calls between servers time out. */
   private static final int LONG_DELAY_MS = 6_000;
 
-  /** A worker renews its lease twice a second. */
+  /** The longest expected wait for a worker's next lease renewal, which it sends twice a second. */
   private static final int RENEWAL_MS_MAX = 700;
 
   private static final int FIRST_DELAY_MS = 500;
@@ -129,7 +132,8 @@ final class ChaosFaults {
     }
     Kind kind = round.removeFirst();
     int size = machines.servers().size();
-    // Half of the faults hit the leader. Only the leader responds to forwarded writes.
+    // Half of the faults hit the leader. DELAYED_RESPONSES always does, because it targets the
+    // replies to writes that followers forward to the leader.
     boolean hitsLeader = random.nextBoolean() || kind == Kind.DELAYED_RESPONSES;
     int first = machines.leaderIndex() + (hitsLeader ? 0 : 1 + random.nextInt(size - 1));
     boolean brief = random.nextInt(4) == 0 && kind != Kind.DELAYED_RESPONSES;
@@ -208,10 +212,11 @@ final class ChaosFaults {
   }
 
   /**
-   * Makes forwarded writes succeed but time out. A follower asks the leader for its read index
-   * before it forwards a write, so a constant long delay would block all writes. The delay
-   * therefore starts short, and grows during the second read-index request, for which all clients
-   * wait by then.
+   * Delays the leader's responses, so that writes forwarded by followers commit but time out.
+   * <p>Before forwarding a write, a follower asks the leader for its Raft read index, so a long
+   * delay from the start would block every write at that step. The delay therefore starts short,
+   * and is raised during the second read-index request, by which time all clients' writes are
+   * waiting on it.
    */
   private AutoCloseable delayResponses(Machine victim) throws Exception {
     Machine.Delay delay = victim.delayResponses(others(victim), FIRST_DELAY_MS);
@@ -269,9 +274,10 @@ final class ChaosFaults {
   }
 
   /**
-   * Pauses a task supervisor for less than the lease, while its server sends a last renewal and is
-   * killed. The victim is a follower, because a new leader would wait a whole lease before the next
-   * attempt.
+   * Makes a task supervisor read a lease renewal late, to test that it still stops its tasks on
+   * time. The supervisor is paused for less than the lease, while its server sends one last renewal
+   * and is killed. The server is a follower, because after an election the new leader would wait a
+   * whole lease before retrying the tasks, which would hide an overlap.
    */
   private AutoCloseable stallSupervisor() throws Exception {
     Machine victim = witness.awaitStart(ChaosJob.LONG, others(server(machines.leaderIndex())));
@@ -286,7 +292,10 @@ final class ChaosFaults {
     return victim::restart;
   }
 
-  /** Adds voters that run no tasks, so that they never hold both copies of an output. */
+  /**
+   * Grows the cluster to five voters. The two new servers run no tasks, so that they never store
+   * both copies of a task's output, which would be lost when they are removed.
+   */
   private AutoCloseable addVoters() throws Exception {
     if (machines.servers().size() == 3) {
       machines.startServers(spares, chaos.serverOptions(0));
@@ -353,7 +362,7 @@ final class ChaosFaults {
     machine.restart();
   }
 
-  /** Also fails if a server has exited by itself. */
+  /** Waits until the cluster is healthy again. Fails if a server has exited unexpectedly. */
   private void awaitHealthy() throws Exception {
     for (Machine server : machines.servers()) {
       server.awaitReady();
@@ -373,7 +382,10 @@ final class ChaosFaults {
     }
   }
 
-  /** Counts catch-up log lines, which show progress while a server copies only task output. */
+  /**
+   * Counts the progress messages that servers log while catching up. They show progress even while
+   * a server is copying only task output, and its run count does not change.
+   */
   private long progressReports() throws Exception {
     long count = 0;
     for (Machine server : machines.servers()) {

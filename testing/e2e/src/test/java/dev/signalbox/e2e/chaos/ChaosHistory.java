@@ -39,10 +39,16 @@ import java.util.concurrent.atomic.AtomicReference;
  * for linearizability. Each client stays with its server, and never repeats a write.
  */
 final class ChaosHistory implements AutoCloseable {
-  /** Longer than the time for which a server retries forwarding a write to the leader. */
+  /**
+   * The deadline of each call. It exceeds the time for which a server retries forwarding a write to
+   * the leader.
+   */
   private static final int DEADLINE_S = 12;
 
-  /** The checker's time grows exponentially with a key's writes whose outcome is unknown. */
+  /**
+   * The most writes with an unknown outcome per key, because the linearizability checker's time
+   * grows exponentially with their number.
+   */
   private static final int OPEN_WRITES_MAX = 6;
 
   private static final int BACKOFF_MS_MAX = 400;
@@ -209,7 +215,8 @@ final class ChaosHistory implements AutoCloseable {
       long returnNs = System.nanoTime() + clockOffsetNs;
       boolean stale = ChaosClient.isStale(headers.get()) || ChaosClient.isStale(trailers.get());
       if (!stale && (status.isOk() || status.getCode() == Status.Code.NOT_FOUND)) {
-        // A write that finds nothing to change is recorded as a read.
+        // A write that fails with NOT_FOUND changed nothing and only observed that the key is
+        // absent, so record it as a read.
         String name = status.isOk() ? call.name() : ChaosWorkload.READ;
         add(key, name, value, callNs, returnNs);
         missing.remove(workload + " " + name);

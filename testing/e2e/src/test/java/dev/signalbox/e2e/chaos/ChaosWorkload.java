@@ -32,10 +32,16 @@ import java.util.function.Function;
  * testing/e2e/linearizability.
  */
 enum ChaosWorkload {
-  /** Reads far outnumber writes, because detecting a duplicate write takes a read of each copy. */
+  /**
+   * Sets and deletes variables. Reads far outnumber writes, because a write that is applied twice
+   * is detected only if reads observe both applications.
+   */
   VARIABLE(new Pace(2, 400, 30, 50), "set", "delete"),
   JOB(new Pace(1, 700, 200, 30), "apply", "pause", "resume"),
-  /** The reads stay below the servers' limit of 50 rejected tokens a second. */
+  /**
+   * Creates and revokes API tokens. A read uses the token, so reads are paced to stay below the
+   * servers' rate limit of 50 rejected tokens a second.
+   */
   TOKEN(new Pace(1, 1_000, 120, 1), "create", "revoke"),
   RUN(new Pace(1, 2_000, 120, 1), "submit", "cancel");
 
@@ -156,7 +162,10 @@ enum ChaosWorkload {
     };
   }
 
-  /** Each variable has its own namespace, because the only read is a list. */
+  /**
+   * Creates a call that sets a variable. Each variable gets its own namespace, because the API can
+   * read variables only by listing a whole namespace.
+   */
   private static Call set(Key key, int value) {
     var request =
         SetValueRequest.newBuilder().setName(key.name + "/x").setValue("" + value).build();
@@ -205,7 +214,10 @@ enum ChaosWorkload {
     }
   }
 
-  /** Status and Get take different paths through the server. */
+  /**
+   * Reads a run's state. Uses both the Status and the Get RPC, because they take different code
+   * paths in the server.
+   */
   private static String readRun(Key key, Channel to) {
     var api = SignalboxGrpc.newBlockingStub(to);
     GetRequest request = GetRequest.newBuilder().setRun(key.id).build();

@@ -45,14 +45,20 @@ enum PlantedBug {
       "core/src/main/java/dev/signalbox/core/machine/ForwardedOutcomes.java",
       "if (earlier != null) {",
       "if (false) {"),
-  /** The supervisor counts a lease from when it reads the renewal. */
+  /**
+   * The task supervisor counts a lease from the moment that it reads the renewal, so a stalled
+   * supervisor lets tasks run past the real expiry.
+   */
   LATE_RENEWAL(
       Kind.STALLED_SUPERVISOR,
       "keeper",
       "worker/src/main/java/dev/signalbox/worker/supervisor/Lease.java",
       "if (renewal.endNs() != 0) {",
       "if (false) {"),
-  /** A confirmed leader trusts its own state for an election timeout, also after a transfer. */
+  /**
+   * After confirming its leadership, a leader serves reads locally for an election timeout. The
+   * reads are stale if it has transferred leadership in that time.
+   */
   READ_LEASE(
       Kind.TRANSFERS,
       "server",

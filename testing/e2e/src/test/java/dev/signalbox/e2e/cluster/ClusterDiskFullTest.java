@@ -42,7 +42,10 @@ class ClusterDiskFullTest {
     }
   }
 
-  /** On a full disk, Ratis leaves an empty file instead of its persisted vote. */
+  /**
+   * On a full disk, the Raft library (Ratis) leaves its vote file empty during an election. The
+   * server must still be able to restart.
+   */
   @Test
   void aMemberRecoversAfterAFullDiskPreventedSavingItsVote() throws Exception {
     List<Path> dataDirs = disks.stream().map(disk -> disk.root().resolve("data")).toList();
@@ -50,7 +53,8 @@ class ClusterDiskFullTest {
       String before = servers.submit(Client.command("before", "true"), "before").getToken();
       TestServer leader = servers.leader();
       Client.fetchAll(leader, before);
-      // A leader with a full disk would step down before it is stopped.
+      // Fill only the followers' disks. With a full disk, the leader would step down before the
+      // test pauses it to force an election.
       for (int i = 0; i < disks.size(); i++) {
         if (servers.get(i) != leader) {
           disks.get(i).fill();

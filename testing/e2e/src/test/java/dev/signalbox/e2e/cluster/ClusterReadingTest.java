@@ -265,7 +265,8 @@ class ClusterReadingTest {
     RunRequest.Builder request = Client.script("before", "echo one").toBuilder();
     request.getSpecBuilder().getTasksBuilder(0).addRunsOn(FIRST);
     Job job = servers.submit(request.build(), "before");
-    // Reading output through a server leaves a copy on that server.
+    // Read the output through the third server, so that it has a local copy to serve once the other
+    // two are killed.
     TestServer last = servers.get(2);
     Client.fetchAll(last, job.getToken());
     servers.get(0).kill();

@@ -171,7 +171,8 @@ class ClusterTest {
   @Tag("exhaustive")
   void onlyTheTasksOfALeaderThatSleepsLongerThanItsLeaseRunAgain() throws Exception {
     ThreeServers servers = start("6s");
-    // All slots are taken until the leader's lease has expired, however slowly the tasks start.
+    // Fill every slot with a task that runs until the gate file exists. The leader then still has
+    // running tasks when its lease expires, however slowly they start.
     Path gate = temp.resolve("gate");
     RunRequest request = job(task("long", witness.scriptUntil(gate)));
     List<Job> jobs = new ArrayList<>(submit(servers, request, "long", 5 * SLOTS));

@@ -70,7 +70,8 @@ class FleetFailoverTest {
       List<AttemptKey> before = attempts();
 
       servers.leader().kill();
-      // Only a lease that was requested after the kill ends this late.
+      // Wait until every worker has renewed its lease with the new leader. A lease that expires
+      // more than one lease period from now must have been requested after the kill.
       awaitLeasesBeyond(BootClock.nanos() + LEASE.toNanos());
       for (int i = 0; i < WORKERS; i++) {
         servers.submit(Client.command("long", "sleep", "infinity"), "after-" + i);

@@ -32,7 +32,9 @@ class FullDiskReadingTest {
       Await.until("the task prints", () -> hasLine(servers.get(1), fetch));
 
       Machine full = servers.getFirst();
-      // Poll until the output outgrows the local copy: the server may lag, or free some space.
+      // Wait until the server returns more output than its local copy has, which proves that it
+      // relays the rest. Refill the disk on each try, because the server may free some space, or
+      // lag behind.
       Path copy = full.disk().resolve("data/output-copies/0/1-0-1.frames");
       Await.until(
           "it serves more than it has stored",

@@ -185,7 +185,7 @@ class LargeSnapshotJoinTest {
             .map(file -> file.toFile().length())
             .toList();
       } catch (UncheckedIOException e) {
-        // The server renames files during the walk.
+        // The server renamed a file during the walk, so start the walk again.
         assertThat(e).hasCauseInstanceOf(NoSuchFileException.class);
       }
     }

@@ -90,7 +90,10 @@ class PollerFailoverTest {
     }
   }
 
-  /** An attempt that was lost with its server is repeated, but within the same run. */
+  /**
+   * Maps each item to the ids of the runs that processed it. Uses sets, because a task that is
+   * retried after its server was killed writes the same run id again.
+   */
   private static Map<String, Set<String>> runsByItem(Path witness) throws IOException {
     return Files.readAllLines(witness).stream()
         .map(line -> line.split(" ", -1))

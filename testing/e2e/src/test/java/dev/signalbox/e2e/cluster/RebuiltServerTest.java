@@ -75,7 +75,8 @@ class RebuiltServerTest {
       third.restart();
       Await.until("three vote again", () -> survives(servers.get(0)));
 
-      // The rebuilt server got most of its state from a snapshot, because the old log is purged.
+      // Kill the leader, and check that the rebuilt server has both old and new runs. It must have
+      // received the old ones in a snapshot, because their Raft log entries were purged.
       servers.leader().kill();
       Job after = servers.submit(echo("after"), "after");
       assertThat(state(third, large)).isEqualTo(JobStatus.Code.SUCCEEDED);
@@ -145,7 +146,10 @@ class RebuiltServerTest {
     }
   }
 
-  /** The first server has no --join, so it could start a second cluster at a known address. */
+  /**
+   * The cluster's first server has no --join option, so after losing its data it could mistakenly
+   * create a second cluster at an address that the others still use.
+   */
   @Test
   void aFounderWhoseDirectoryIsLostDoesNotStartANewCluster() throws Exception {
     try (ThreeServers servers = ThreeServers.spawn(temp)) {
@@ -162,7 +166,7 @@ class RebuiltServerTest {
     Await.until("it ends again", () -> !server.process().isAlive());
   }
 
-  /** A server that is about to exit may do so before its first answer. */
+  /** Restarts a server that is expected to exit, and tolerates an exit before it becomes ready. */
   private static void restartAllowingExit(TestServer server) throws Exception {
     try {
       server.restart();
@@ -237,7 +241,7 @@ class RebuiltServerTest {
     return LiveFiles.list(server.dataDir().resolve("raft")).stream()
         .filter(file -> file.endsWith("state.bin"))
         .map(Path::getParent)
-        // A restart deletes a snapshot that was still being written.
+        // Keep only completed snapshots, because a restart deletes an unfinished one.
         .filter(directory -> directory.getFileName().toString().startsWith("snapshot."))
         .sorted()
         .toList();

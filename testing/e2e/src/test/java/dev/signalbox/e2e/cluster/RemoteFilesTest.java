@@ -107,7 +107,7 @@ class RemoteFilesTest {
 
     assertThat(nginx.succeeds("run", "sum.sql", "--output=csv")).contains(total);
     assertThat(servers).filteredOn(RemoteFilesTest::hasBlob).hasSize(2);
-    // The machines' disks are small.
+    // Delete the first upload, so that the next one fits on the machines' small disks.
     for (Machine server : servers) {
       server.succeeds("rm -rf " + Machine.DATA_DIR + "/blobs/*");
     }
@@ -193,7 +193,8 @@ class RemoteFilesTest {
     assertThat(cli.succeeds("run", "--asset", "backup.sh", "--", "sh", "backup.sh"))
         .isEqualTo("backed up\n");
 
-    // Keep m1 and m2 busy, so that a task not pinned to its database's machine would go to m3.
+    // Every run must use the machine that has the SQLite file. The loop keeps m1 and m2 busy with
+    // sleeps, so that a task that was not pinned would go to m3 and find an empty database.
     String count =
         "create table if not exists t(x); insert into t values (1); select count(*) from t";
     for (int run = 1; run <= 3; run++) {

@@ -29,7 +29,8 @@ class SeveralServersTest {
   @Test
   void noLineIsLostOrDoubledWhenTheServerThatAClientTalksToIsKilled() throws Exception {
     try (TestServer first = TestServer.embedded(temp.resolve("a"));
-        // This server runs no tasks, because they would be unavailable while it is down.
+        // The test kills this server, so give it no task slots: a task on it could not be followed
+        // while it is down.
         TestServer second =
             TestServer.spawn(temp.resolve("b"), "--join", first.address(), "--worker.slots", "0");
         TestServer third = TestServer.embedded(temp.resolve("c"), "--join", first.address())) {

@@ -350,7 +350,8 @@ public abstract class ArgoContract {
     }
     List<String> before = argo.serverReads();
     assertThat(before).isNotEmpty();
-    // A server that polled would do so while this run goes through its three pods.
+    // Let time pass by running a three-task job. Meanwhile, the server must read only that run's
+    // Kubernetes objects, which shows that it does not poll the unschedulable runs.
     String chain =
         "tasks: {a: {script: echo}, b: {needs: a, script: echo}, c: {needs: b, script: echo}}";
     Job other = server().api().run(Client.document(chain));

@@ -316,7 +316,8 @@ class KubernetesTest {
   }
 
   private void pullWithTheSettingsOfTheDockerCommand(DockerDaemon daemon) throws Exception {
-    // The registry's fixture has run "docker login" with this directory.
+    // Point the server's DOCKER_CONFIG at the directory where PrivateRegistry's "docker login"
+    // stored its credentials.
     Path launcher =
         Files.writeString(
             temp.resolve("launcher"),

@@ -97,7 +97,10 @@ class OptimusTest {
     }
   }
 
-  /** Replaces the public URL that one imported job waits for. */
+  /**
+   * One imported job waits for a public URL to respond. Points it at the test server instead, so
+   * that the wait succeeds offline.
+   */
   private void openGate(TestServer server) throws Exception {
     Path file = temp.resolve("jobs/sales/report/report.yaml");
     Files.writeString(

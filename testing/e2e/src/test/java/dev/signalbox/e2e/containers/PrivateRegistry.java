@@ -42,7 +42,8 @@ final class PrivateRegistry implements AutoCloseable {
   }
 
   private void serve(Path config, DockerDaemon daemon) throws Exception {
-    // Serve the same files in the Docker daemon's network namespace, and on the host for pods.
+    // Start the registry twice on the same storage: in the Docker daemon's network namespace, and
+    // in the host's for Kubernetes pods.
     String inside = "nsenter -n -t " + Files.readString(daemon.root().resolve("pid")).strip();
     Shell.run(inside + " ip link set lo up");
     for (String where : List.of(inside, "")) {

@@ -166,7 +166,8 @@ class ToRunTest {
                 .formatted(script),
             maria.url());
     awaitLine(run, "waiting");
-    // The test's daemon has a network namespace of its own, so the container cannot really connect.
+    // The container cannot really reach MariaDB, because the test's Docker daemon has its own
+    // network namespace. So only check that it uses host networking.
     String network = "--format={{.HostConfig.NetworkMode}}";
     assertThat(DockerDaemon.shared().docker("inspect", network, containers().strip()))
         .contains("host");

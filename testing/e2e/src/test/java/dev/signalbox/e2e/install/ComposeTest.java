@@ -43,7 +43,10 @@ class ComposeTest {
             .toArray(String[]::new));
   }
 
-  /** The daemon publishes the ports in its own network namespace. */
+  /**
+   * Runs the commands of compose.md inside the test Docker daemon's network namespace, because the
+   * containers' ports are published only there.
+   */
   @Test
   void theGuidesCommandsRunTheWeatherExample() throws Exception {
     HostPrograms.requireAsRoot("docker-compose");

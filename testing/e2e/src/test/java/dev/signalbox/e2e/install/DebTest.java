@@ -205,7 +205,10 @@ final class DebTest {
     return runs;
   }
 
-  /** The tasks write their first line while both services are down. */
+  /**
+   * Restarts the server and worker services, and makes the running tasks print their first line
+   * while both are down.
+   */
   private void restart() throws Exception {
     run("systemctl restart " + UNITS);
     run("systemctl stop " + UNITS + "; touch /srv/restarted");
@@ -235,7 +238,8 @@ final class DebTest {
                     + "); do cat /proc/$pid/maps; done | grep /usr/lib/signalbox"))
         .contains("libjvm.so")
         .doesNotContain("(deleted)", "next-runtime");
-    // The task supervisors from before the upgrade start these tasks.
+    // The task supervisor processes still run the old build. Check that they can start new tasks
+    // after the upgrade.
     assertThat(run(USER + "signalbox run " + job("separate", "id, -un")))
         .contains("signalbox-worker");
     assertThat(run(USER + "signalbox sql -e 'select count(*) from seattle_weather'"))
@@ -278,7 +282,8 @@ final class DebTest {
     // Two builds remain: the new one and the running one. The unused first build is deleted.
     assertThat(run("find /usr/lib/signalbox-builds -mindepth 1 -maxdepth 1 -type d").lines())
         .hasSize(2);
-    // A task of another user gets a new SQL process, from the server's build.
+    // A task of another OS user cannot reuse a SQL process. This checks that the running server can
+    // still start a new one from its own, older build.
     assertThat(run(USER + "signalbox sql --namespace etl -e \"select 'still' || ' works'\""))
         .contains("still works");
   }

@@ -74,7 +74,8 @@ class FirstRunTest {
     checkout.edit("touch -d tomorrow pom.xml");
     assertThat(checkout.run(RUN)).isEqualTo(new Launcher.Result(0, "one", ""));
 
-    // The build is up to date again, so the launcher needs only bash.
+    // With an up-to-date build, the launcher must need no external tools, so run it with only bash
+    // and cat on the PATH.
     checkout.output("mkdir tools; ln -s \"$BASH\" \"$(command -v cat)\" tools");
     assertThat(checkout.run("PATH=$PWD/tools " + RUN)).isEqualTo(new Launcher.Result(0, "one", ""));
     assertThat(checkout.builds()).isOne();
@@ -203,8 +204,9 @@ class FirstRunTest {
   }
 
   /**
-   * Starts AOT cache training, and returns the training server's PID. The command's output pipe is
-   * also open as descriptor 7.
+   * Runs the launcher, which starts a background server to record the JVM's AOT cache, and returns
+   * that server's PID. The launcher's output pipe is also passed as descriptor 7, so the call hangs
+   * if the background process keeps inherited descriptors open.
    */
   private long startTraining() throws Exception {
     // Remove the start delay and raise the priority, so that training runs on a busy machine.
@@ -216,7 +218,7 @@ class FirstRunTest {
   }
 
   private void awaitExit(long pid) throws Exception {
-    // Test cmdline, because it is also empty for a zombie process.
+    // Wait for an empty or missing cmdline, so that an unreaped zombie also counts as exited.
     await("! grep -qs . /proc/" + pid + "/cmdline");
   }
 

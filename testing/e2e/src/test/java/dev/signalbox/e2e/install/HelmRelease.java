@@ -40,7 +40,11 @@ final class HelmRelease {
     return notes;
   }
 
-  /** The test node has two cores, and no proxy for the API server's service address. */
+  /**
+   * Helm values for the test cluster. Resource requests are small, because its Kubernetes node has
+   * two cores. Pods get the API server's direct address, because nothing proxies its service
+   * address.
+   */
   private String values() {
     return """
       server:

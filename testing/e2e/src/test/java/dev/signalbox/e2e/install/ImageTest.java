@@ -56,7 +56,8 @@ class ImageTest {
       Await.until(
           "the orphan is reaped",
           () -> docker("exec server ls /proc").lines().noneMatch(orphan::equals));
-      // The server has the volume as its data directory, and the client used that server.
+      // Check that the server uses the volume /var/lib/signalbox as its data directory, and that
+      // the earlier "weather" run went to this server.
       assertThat(docker("exec server cat /var/lib/signalbox/server.address")).contains(":7070");
       assertThat(docker("exec server signalbox auth init --server 127.0.0.1:7070")).isNotEmpty();
       assertThat(docker("exec server signalbox list")).contains("weather");

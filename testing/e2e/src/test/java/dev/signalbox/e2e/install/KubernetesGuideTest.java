@@ -28,7 +28,10 @@ class KubernetesGuideTest {
   @TempDir Path temp;
   @RegisterExtension final KubernetesNamespace namespace = new KubernetesNamespace();
 
-  /** The test node has no proxy for the API server's service address. */
+  /**
+   * Shell functions that adapt the guide's commands to the test cluster. Pods get the API server's
+   * direct address, because nothing proxies its service address there.
+   */
   private String prepare() {
     return """
     docker() { :; }

@@ -12,7 +12,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class LibraryVersionsTest {
-  /** After a failure, set the library's version in the root pom's dependencyManagement. */
+  /**
+   * If this test fails, pin the duplicated library's version in the root pom's
+   * dependencyManagement.
+   */
   @Test
   void allProgramsUseTheSameVersionOfEachLibrary() throws IOException {
     Set<String> jars = new TreeSet<>();
@@ -22,7 +25,8 @@ class LibraryVersionsTest {
       }
     }
 
-    // A classifier, such as linux-x86_64, stays part of the name.
+    // Strip the version from each jar name, so that two versions show up as duplicates. Keep
+    // classifiers such as linux-x86_64, which distinguish different jars.
     assertThat(jars.stream().map(jar -> jar.replaceFirst("-\\d[^-]*(-SNAPSHOT)?", "")))
         .hasSizeGreaterThan(50)
         .doesNotHaveDuplicates();

@@ -18,8 +18,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Runs the commands of systemd.md and install.md as an ordinary user with sudo, on new Debian
- * machines. Nothing is configured but what the guides say, so the servers warm up if there is spare
- * CPU.
+ * machines. Only the guides' settings are used, so unlike in other tests, the servers' JIT warm-up
+ * stays enabled and runs if there is spare CPU.
  */
 @Tag("slow")
 @Tag("packages")

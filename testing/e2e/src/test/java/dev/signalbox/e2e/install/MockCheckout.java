@@ -84,7 +84,10 @@ final class MockCheckout {
     return Files.readAllLines(file("builds.log")).size();
   }
 
-  /** Also ends the creation of start-up caches in the background. */
+  /**
+   * Runs {@code ./dev clean}, which also stops any background process that is creating JVM start-up
+   * caches.
+   */
   void clean() throws Exception {
     output("./dev clean");
   }

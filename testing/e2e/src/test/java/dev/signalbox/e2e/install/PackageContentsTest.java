@@ -32,7 +32,10 @@ class PackageContentsTest {
   private static final String DOUBLE =
       "(?i).*(fake|scripted|planted|mock|dummy|standin|inmemory|memorylog|/sim/).*";
 
-  /** The {@code fake} configuration key and fake tasks are released features. */
+  /**
+   * Classes that look like test doubles, but may be shipped: they implement the {@code fake}
+   * configuration key and task type, which are released features.
+   */
   private static final String RELEASED =
       "dev/signalbox/worker/engine/fake/.*|.*/(Action\\$|api/v1/)Fake[^/]*";
 
@@ -189,7 +192,10 @@ class PackageContentsTest {
         .containsExactly("status", "apply", "--follow", "failed", "report.sql");
   }
 
-  /** Zsh completes only on a terminal. Each line is completed, and then run as a function. */
+  /**
+   * Drives zsh through a pseudo-terminal, because it completes only on a terminal. A stub {@code
+   * signalbox} function records each completed command line.
+   */
   @Test
   void zshCompletesCommandsOptionsValuesAndFiles() throws Exception {
     HostPrograms.requireAsRoot("zsh");

@@ -62,7 +62,7 @@ final class WarmUpTest {
       assertThat(log()).filteredOn(line -> line.contains("Signalbox/Run")).hasSize(1);
       assertThat(log())
           .filteredOn(line -> line.matches("\\S+ (INFO|WARN|ERROR) .*"))
-          // A busy machine can pause the JVM at any time, and the real server reports that.
+          // Ignore JVM pause warnings, which a busy machine can cause regardless of the warm-up.
           .filteredOn(line -> !line.contains(" Detected pause in JVM "))
           .allMatch(
               line ->

@@ -68,7 +68,8 @@ class WheelsTest {
       Path caches =
           Path.of(all + directory.toRealPath().toString(), "home/my env/libexec/signalbox");
       Path orphan = all.resolve("gone/libexec/signalbox");
-      // At the lowest priority, AOT cache training would get no CPU while other tests run.
+      // Raise the priority of the background process that records the JVM's AOT cache. At its usual
+      // lowest priority, it would get no CPU while other tests run.
       String first =
           """
           sed -i '/autogroup/d; s/nice -n 19/nice -n 1/' 'my env/libexec/signalbox/aot.sh'

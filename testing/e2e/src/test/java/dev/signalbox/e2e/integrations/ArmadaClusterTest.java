@@ -100,7 +100,8 @@ class ArmadaClusterTest {
         lost.restart();
         awaitEverywhere(servers, job, "FAILED");
       }
-      // After each failover, the next server resumed from the previous server's cursor.
+      // An empty cursor requests Armada's events from the beginning. Only two requests may have
+      // one, because after a failover the next server must resume from the stored cursor.
       assertThat(armada.cursors()).hasSizeGreaterThan(2).filteredOn(String::isEmpty).hasSize(2);
     }
   }

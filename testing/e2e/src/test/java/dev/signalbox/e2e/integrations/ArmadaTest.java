@@ -184,7 +184,7 @@ class ArmadaTest {
         jobs.stream()
             .filter(job -> List.of("long", "either").contains(job.namespace()))
             .forEach(job -> armada.say(job.queue(), job.set(), Events.succeeded(job.id())));
-        // Keep the server down for longer than the operators' built-in retries.
+        // Keep the server down for longer than the built-in retries of Armada's Airflow operators.
         TimeUnit.SECONDS.sleep(10);
         for (Airflow airflow : List.of(old, today)) {
           Await.until("the other server is asked", () -> airflow.state("either").equals("success"));

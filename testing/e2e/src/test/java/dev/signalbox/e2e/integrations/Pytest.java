@@ -61,7 +61,8 @@ final class Pytest {
     try {
       pytest.waitFor();
     } finally {
-      // After a timeout, pytest and its servers are still running.
+      // Kill pytest and the servers that it started, in case they are still running after a
+      // timeout.
       Stream.concat(pytest.descendants(), Stream.of(pytest.toHandle()))
           .forEach(ProcessHandle::destroyForcibly);
       System.out.println(Files.readString(log));

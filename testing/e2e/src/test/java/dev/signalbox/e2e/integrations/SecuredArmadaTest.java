@@ -240,7 +240,10 @@ class SecuredArmadaTest {
     assertThat(server.log()).doesNotContain(runner);
   }
 
-  /** The operators run as the guide configures them, without a scheduler. */
+  /**
+   * Runs Armada's released Airflow operators directly, without an Airflow scheduler, using the
+   * configuration from our Armada guide.
+   */
   @Tag("airflow")
   @Timeout(600)
   @ParameterizedTest

@@ -36,7 +36,7 @@ class SecuredSqlFlowTest {
   private SecuredServer server;
   private String runner;
 
-  /** Sends no headers, like the released clients. */
+  /** A channel that sends no authorization header, like the released SQLFlow clients. */
   private Channel channel;
 
   @BeforeAll

@@ -101,7 +101,8 @@ class SqlFlowTest {
       assertThat(answers.get(3).results().stream().map(SqlFlowClients.Result::columns))
           .containsExactly(List.of("one"), List.of("two", "three"));
       assertThat(answers).allMatch(answer -> answer.code().isEmpty());
-      // The client sleeps 2 s between fetches. Only the program with two results needs a second.
+      // SQLFlow's client sleeps 2 s between fetches, so extra fetches are costly. Only the last
+      // program, which has two result sets, may need a second fetch.
       assertThat(answers).extracting(Answer::sleeps).containsExactly(0, 0, 0, 1);
     }
   }

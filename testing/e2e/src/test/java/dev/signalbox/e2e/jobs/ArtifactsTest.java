@@ -131,7 +131,8 @@ class ArtifactsTest {
     String conflicting = runPrinting(server, unrelated);
     assertThat(cli.succeeds("status", conflicting)).contains("SB-FILE-409");
 
-    // The same must hold when the tasks run in the job file's directory.
+    // The task "load" must also see the edited file when the job is run from a local file, whose
+    // directory all its tasks share.
     String inTurn = declared.replace("edit: {needs: fetch", "edit: {needs: drop");
     Path file = Files.writeString(temp.resolve("local.yaml"), inTurn);
     assertThat(cli.succeeds("run", file.toString())).isEqualTo("load  | new\n");

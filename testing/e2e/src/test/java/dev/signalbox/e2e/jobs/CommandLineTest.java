@@ -281,7 +281,8 @@ class CommandLineTest {
   }
 
   private String data() {
-    // Characters that a careless connection string or shell line would trip over.
+    // The directory name has special characters, to catch missing escaping in connection strings
+    // and shell commands.
     return temp.resolve("my data #%20&").toString();
   }
 

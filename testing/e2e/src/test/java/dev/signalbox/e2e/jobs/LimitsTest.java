@@ -107,8 +107,9 @@ class LimitsTest {
   private static RunRequest ofTextsTogether(IntFunction<String> text, int bytes) {
     RunRequest.Builder request = Client.script("all", "#").toBuilder();
     int rest = bytes;
-    // A task counts 40 bytes, and each text 4 more for its length. The empty texts are the request
-    // id and the for-each settings.
+    // Subtract the fixed overhead, as the server's size limit counts it: 40 bytes per task, and 4
+    // bytes plus the length of each string. The three empty strings stand for the request id and
+    // the for-each settings.
     rest -= 40;
     for (String small : List.of("all", "default", "main", "", "", "")) {
       rest -= small.length() + 4;

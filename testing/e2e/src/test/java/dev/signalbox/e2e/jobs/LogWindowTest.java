@@ -60,7 +60,8 @@ class LogWindowTest {
   void connect(@TempDir Path directory) throws Exception {
     temp = directory;
     cluster = SHARED.get();
-    // Let new servers catch up: until then they copy all output, and tests need one with no copy.
+    // A newly joined server copies the output of every run until it has caught up. Wait for that,
+    // because these tests need a server without a copy of their run's output.
     for (TestServer server : cluster.all()) {
       Await.until(
           "the earlier runs are copied",

@@ -139,7 +139,7 @@ class RealJobTestsTest {
       Shell.signal(signal, command.pid());
     }
     assertThat(output(command)).doesNotContain("passed", "SB-");
-    // Test command(), because it is also empty for a zombie process.
+    // Check command() instead of isAlive(), so that an unreaped zombie also counts as ended.
     Await.until(
         "all processes have ended",
         () -> processes.stream().noneMatch(each -> each.info().command().isPresent()));

@@ -168,7 +168,8 @@ class RegisteredJobsTest {
     Files.writeString(work.resolve("a.yaml"), "name: smoke.test\nscript: echo\n");
     assertThat(shell("signalbox job apply a.yaml; signalbox job export out").output())
         .contains("  " + work.toRealPath() + ": smoke.test\n");
-    // A job's name may end in ".test", like the name of a test file.
+    // The exported file of the job "smoke.test" is named like a job's test file, but "job apply"
+    // must still read it as a job.
     assertThat(shell("signalbox job apply out --prune").output())
         .contains("0 unchanged", "~ smoke");
     assertThat(shell("signalbox job export out").output()).isEqualTo("1 jobs written to out\n");

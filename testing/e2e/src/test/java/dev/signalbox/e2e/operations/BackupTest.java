@@ -242,7 +242,8 @@ public class BackupTest {
     try (TestServer server = TestServer.embedded(copy)) {
       Job other = running(server, Client.script("other", "echo other; sleep 600"));
       assertThat(other.getId()).isEqualTo(lost.getId());
-      // Grow the restored Raft log to at least its length when the run's token was issued.
+      // The token of the run "lost" refers to a Raft log position that the restored server may not
+      // have reached. Submit another run to grow the log that far before using the token.
       finished(server, Client.command("more", "true"));
       Client.Fetched fetched = Client.fetchAll(server, lost.getToken());
       assertThat(fetched.end()).startsWith("UNKNOWN");

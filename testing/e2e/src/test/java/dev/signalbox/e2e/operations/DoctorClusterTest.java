@@ -72,7 +72,10 @@ class DoctorClusterTest {
     return Files.readString(server.dataDir().resolve("member")).strip();
   }
 
-  /** A loaded machine can cause an election or a slow fsync, which doctor rightly reports. */
+  /**
+   * Polls doctor's findings until they satisfy the condition. One call is not enough, because a
+   * loaded machine can cause a temporary finding, such as an election or a slow fsync.
+   */
   private Findings await(int timeoutS, Predicate<Findings> condition) throws Exception {
     var doctor = DoctorGrpc.newBlockingStub(first.channel(first.admin));
     var request = DiagnoseRequest.newBuilder().setTimeoutSeconds(timeoutS).build();

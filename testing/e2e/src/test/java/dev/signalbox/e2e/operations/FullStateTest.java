@@ -138,7 +138,8 @@ class FullStateTest {
       case QUEUES -> n -> post("/v1/queues", Map.of("name", "alpha/q" + n, "concurrency", 1));
       case POOLS -> n -> post("/v1/pools", Map.of("name", "alpha/p" + n, "slots", 1));
       case REQUEST_IDS -> {
-        // Lower the budget, because the heap has room for over a million request ids.
+        // Lower the namespace's memory budget to 1 MiB, because filling the default one would take
+        // over a million request ids.
         ok(
             post(
                 "/v1/policies",

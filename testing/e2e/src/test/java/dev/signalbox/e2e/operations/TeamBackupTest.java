@@ -85,7 +85,10 @@ class TeamBackupTest {
     return Launcher.runWith(temp, variables, words);
   }
 
-  /** Returns each team's run. */
+  /**
+   * Gives each team a policy and a secret, and runs the LOAD job for it. Returns the run ids by
+   * team.
+   */
   private Map<String, String> load(SecuredServer server) throws Exception {
     variables.put("SIGNALBOX_TOKEN", server.admin);
     Map<String, String> runs = new TreeMap<>();
@@ -231,7 +234,8 @@ class TeamBackupTest {
           .contains("alpha, beta", "revoked after that work again", "The CA is");
       s3.stop();
       try (TestServer restored = start("new")) {
-        // Backups must include restored databases that no task has yet moved to their users' homes.
+        // A restored database is moved to its OS user's home only when a task first uses it. A
+        // backup taken before that must still include it.
         assertThat(out(cli("backup", "again"))).contains("alpha, beta");
         assertThat(everything(cluster, restored, ids)).isEqualTo(before);
         assertCarriesOn(new PolicyRuns(cluster.channel(restored.address(), cluster.admin)));

@@ -200,7 +200,10 @@ class DbtTasksTest {
         .contains("23");
   }
 
-  /** Failed runs update no dataset. The last run also updates those of the models it reused. */
+  /**
+   * Checks that each dbt table's dataset has exactly one update. The failed runs make none, and the
+   * final successful run also covers the models that earlier runs had already built.
+   */
   private void assertTablesAreDatasets() throws Exception {
     for (String table : List.of("raw", "orders", "gated", "broken", "after", "prices")) {
       assertThat(project.dataset("warehouse." + table).getUpdatesList()).hasSize(1);

@@ -91,7 +91,10 @@ class ProjectTutorialTest {
     }
   }
 
-  /** The directory that all machines see stands in for the git host and the package index. */
+  /**
+   * Starts the cluster. A directory shared by all machines stands in for the git host and the
+   * Python package index.
+   */
   private Machine startCluster(Machines machines) throws Exception {
     Path remote = machines.witness();
     Shell.run("git init --bare \"$0\"/weather.git", remote.toString()).orThrow();

@@ -68,7 +68,10 @@ class PythonTasksTest {
             .formatted(wheels));
   }
 
-  /** The tasks find only Python and, if that is the installer, uv. */
+  /**
+   * Returns job defaults that restrict the tasks' PATH to python3, plus uv if {@code installer} is
+   * "uv", and install packages only from the test's wheels.
+   */
   private String defaults(String installer) throws Exception {
     Path tools = Launcher.root().resolve("testing/e2e/target/pytest/bin");
     if (!Files.exists(tools.resolve("../requirements.txt"))) {

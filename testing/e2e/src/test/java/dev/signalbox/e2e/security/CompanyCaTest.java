@@ -111,7 +111,8 @@ ca() {
     assertThat(next.retired().verify(issue(next), now)).isEqualTo(SERVER);
     assertThatThrownBy(() -> next.retired().verify(issue(old), now))
         .isInstanceOf(CertificateException.class);
-    // Neither a subordinate CA nor copied cross-signed certificates may pass as the new CA.
+    // A certificate issued by a subordinate CA must be rejected, even if its chain includes the
+    // cross-signed certificates that link the old CA to its real replacement.
     for (List<X509Certificate> rest :
         List.of(
             sub.own().chain(), next.links(), List.of(sub.certificate(), next.links().getLast()))) {

@@ -210,7 +210,11 @@ class KeyRotationTest {
     return away;
   }
 
-  /** The first server has the default database, so this one relays the backup. */
+  /**
+   * Takes a backup through the given server, and checks that its secret is encrypted with the
+   * rotated key. That server relays the request to the first one, which stores the default SQL
+   * database.
+   */
   private Path backUpThrough(SecuredServer cluster, TestServer server) throws Exception {
     Path file = temp.resolve("backup");
     try (OutputStream out = Files.newOutputStream(file)) {

@@ -69,7 +69,10 @@ final class Keycloak implements AutoCloseable {
     process = builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
   }
 
-  /** The test's timeout ends the wait, which is longer than {@link Await} allows. */
+  /**
+   * Waits until Keycloak is listening. Its start can take longer than {@link Await} allows, so only
+   * the test's own timeout limits this loop.
+   */
   void awaitReady() throws Exception {
     while (!Files.readString(log).contains("Listening on:")) {
       if (process.waitFor(200, TimeUnit.MILLISECONDS)) {

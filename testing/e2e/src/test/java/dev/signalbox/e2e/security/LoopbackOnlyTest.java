@@ -22,7 +22,8 @@ class LoopbackOnlyTest {
   void nothingWarnsOfAMissingHardwareAddress(@TempDir Path data) throws Exception {
     Shell.assumeInstalled("ip");
     Assumptions.assumeTrue(Shell.run("unshare --net true").exitCode() == 0, "needs root");
-    // When the first process of a PID namespace exits, all others are killed.
+    // Also use a PID namespace, so that the server that the command starts is killed when the
+    // command exits.
     List<String> isolated = List.of("unshare", "--net", "--pid", "--fork", "--mount-proc");
     String output =
         Shell.runIn(isolated, RUN, Launcher.path().toString(), data.toString()).orThrow();

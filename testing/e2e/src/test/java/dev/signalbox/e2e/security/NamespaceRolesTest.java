@@ -446,7 +446,8 @@ class NamespaceRolesTest {
             "assets: [data.bin]\nscript: cp \"$SIGNALBOX_ASSETS/data.bin\" \"$PWD/copy.bin\"\nartifacts: [copy.bin]\n");
 
     cli("job", "apply", "-n", "etl", file.toString());
-    // The server already has this file, so the second upload only proves possession of it.
+    // "job apply" has already uploaded data.bin, so this run covers the case where the client only
+    // has to prove that it has the file's content.
     cli("run", "-n", "etl", file.toString());
     cli("artifacts", "-n", "etl", "copy", "--into", temp.resolve("got").toString());
     try (Stream<Path> got = Files.walk(temp.resolve("got"))) {

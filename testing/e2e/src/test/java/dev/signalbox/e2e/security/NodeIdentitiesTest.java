@@ -91,7 +91,8 @@ class NodeIdentitiesTest {
                 "w");
         TestServer b = a.join(temp.resolve("b"), "--tls.lifetime", "15s", "--worker.labels", "b");
         TestServer c = a.join(temp.resolve("c"), "--tls.lifetime", "15s")) {
-      // After two renewals, the first certificates have expired.
+      // Wait for two certificate renewals. The original certificates have expired by then, so the
+      // runs below must be using renewed ones.
       Await.until(
           "all have renewed twice",
           () -> issued(workerDir) > 2 && issued(a.node.dataDir()) > 2 && issued(b.dataDir()) > 2);

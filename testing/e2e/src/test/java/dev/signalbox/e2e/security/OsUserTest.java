@@ -98,7 +98,10 @@ class OsUserTest {
     return Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwx------"));
   }
 
-  /** An orphan stays in the process table until init collects it. */
+  /**
+   * Whether the process has exited. Checks its command instead of its existence, because an orphan
+   * remains as a zombie until init reaps it.
+   */
   private static boolean isDead(long pid) {
     return ProcessHandle.of(pid).flatMap(process -> process.info().command()).isEmpty();
   }

@@ -172,7 +172,10 @@ class RoleMatrixTest {
     return all;
   }
 
-  /** The routes that fit the row's request. A path parameter cannot be empty or a run token. */
+  /**
+   * The REST routes that can carry this test case's request. Omits a route whose path parameter
+   * would be empty or a run token ("sb1_…"), since a path accepts neither.
+   */
   private List<HttpRoute> routes(MatrixRow row) throws IOException {
     Message request =
         row.request(
@@ -205,7 +208,8 @@ class RoleMatrixTest {
     if (expected == OK) {
       return row.allowed() == null ? !denied : code == row.allowed();
     }
-    // A namespace's admin sees its tokens, and a viewer sees everything else.
+    // A caller that may not see the resource gets NOT_FOUND instead of a denial. Seeing a
+    // namespace's API tokens takes the admin role, and seeing anything else takes viewer.
     Role toSee = row.role() == Role.ADMIN ? Role.ADMIN : Role.VIEWER;
     boolean hidden =
         row.scope() == Scope.HIDDEN

@@ -71,7 +71,8 @@ class SecurityGuideTest {
           () -> machine("m1").log().contains("warm-up-ended"));
       assertThat(machine("m1").log()).contains("event=warm-up-ended outcome=\"complete\"");
 
-      // After joining, a server needs no join list, even if it took its own address from that list.
+      // A server that has joined must restart without its "join" setting, even though it originally
+      // derived its own address from that list.
       machine("m2").stop();
       run(machine("m2"), "sed -i /^join/d server.yaml");
       machine("m2").restart().awaitReady();

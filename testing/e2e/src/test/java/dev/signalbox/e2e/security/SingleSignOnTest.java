@@ -174,7 +174,7 @@ final class SingleSignOnTest {
   private TokenInfo whoAmI(String token) throws IOException {
     var _ =
         admin.listGroups(
-            ListGroupsRequest.getDefaultInstance()); // Makes the first server catch up.
+            ListGroupsRequest.getDefaultInstance()); // This read syncs the first server's state.
     return first.auth(token).whoAmI(WhoAmIRequest.getDefaultInstance());
   }
 

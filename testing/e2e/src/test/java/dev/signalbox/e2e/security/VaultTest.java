@@ -252,7 +252,8 @@ class VaultTest {
           new String(new GZIPInputStream(in).readAllBytes(), StandardCharsets.ISO_8859_1));
     }
     assertThat(places.get("backup")).contains("vault:kv/a/db#password");
-    // A clean stop writes a snapshot.
+    // Stop the server cleanly, so that it writes a snapshot that the search for leaked secrets also
+    // covers.
     survivor.stop();
     Path nodes = temp.resolve("nodes");
     assertThat(LiveFiles.containing(nodes, OF_A, OF_B, Identity.TOKEN_START)).isEmpty();

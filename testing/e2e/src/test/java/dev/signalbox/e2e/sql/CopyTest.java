@@ -67,7 +67,10 @@ class CopyTest {
     assertThat(rows("default", "from stock").lines()).containsExactly("n", "12000");
   }
 
-  /** The missing artifact fails each attempt after its commit. */
+  /**
+   * The job declares an artifact that it never creates, so each attempt fails after the append is
+   * committed. The row must still be appended only once.
+   */
   @Test
   void committedAppendIsNotRepeatedByAttemptsOrRetries() throws Exception {
     Files.writeString(

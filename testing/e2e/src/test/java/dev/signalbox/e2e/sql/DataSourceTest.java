@@ -113,7 +113,8 @@ class DataSourceTest {
       server.kill();
       server.restart();
 
-      // Encryption is deterministic, so a repeated submission is recognized as the same run.
+      // The data source URL contains a password, so it is stored encrypted. The encryption must be
+      // deterministic, or the repeated request would not match the first one.
       Job second = server.api().run(request);
       assertThat(second.getExisting()).isTrue();
       assertThat(second.getId()).isEqualTo(first.getId());

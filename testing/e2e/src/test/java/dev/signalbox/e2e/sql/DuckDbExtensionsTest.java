@@ -19,7 +19,8 @@ class DuckDbExtensionsTest {
     Path extensions = Files.createDirectory(temp.resolve("extensions"));
     try (TestServer server =
         TestServer.embedded(temp.resolve("data"), "--sql.extensions", extensions.toString())) {
-      // Checked first, so that the other statements cannot download anything.
+      // Check first that DuckDB's extension repository is the local directory. Otherwise the
+      // statements below would download from the internet.
       assertThat(sql(server, "select current_setting('custom_extension_repository')").out())
           .contains(extensions.toString());
       assertThat(sql(server, "set s3_region = 'x'").err()).contains("SB-SQL-425", "\"httpfs\"");

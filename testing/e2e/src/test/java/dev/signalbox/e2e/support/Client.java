@@ -21,7 +21,7 @@ import java.util.Map;
 
 /** Requests and fetch loops that many tests share. */
 public final class Client {
-  /** Longer than the default test timeout. */
+  /** How long to wait for a run to end. It exceeds the default test timeout. */
   private static final long END_WITHIN_S = 1_200;
 
   private Client() {}

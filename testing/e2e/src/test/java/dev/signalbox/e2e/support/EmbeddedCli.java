@@ -27,7 +27,10 @@ record EmbeddedCli(Path directory, Map<String, String> environment, List<String>
   private static final List<String> JVM_VARIABLES =
       List.of("SIGNALBOX_CLI_OPTS", "JAVA_TOOL_OPTIONS", "LC_ALL", "TZ");
 
-  /** A command that names no server may start a local one, which inherits its environment. */
+  /**
+   * Whether the command can run inside this JVM. It must name a server: otherwise the CLI may start
+   * a local server, which would inherit this JVM's environment instead of the command's.
+   */
   boolean canRun() {
     boolean namesServer =
         !environment.getOrDefault("SIGNALBOX_SERVER", "").isEmpty()

@@ -14,15 +14,17 @@ final class EmbeddedServer {
 
   EmbeddedServer(List<String> arguments) throws Exception {
     Launcher.announce();
-    // Otherwise all later servers would look for SQLite's library in the first one's directory.
+    // Preset SQLite's library path. Otherwise the first server in this JVM would point it at its
+    // own directory, and all later servers would look there.
     System.setProperty("org.sqlite.lib.path", "");
     ConfigResult result = ConfigLoader.load(arguments);
     if (!(result instanceof ConfigResult.Loaded loaded)) {
       throw new IllegalArgumentException(result.toString());
     }
     server = Server.start(loaded.config(), loaded.local(), SystemdService.none(), LocalWorker::new);
-    // Delete the lock file: a CLI in this JVM would release the POSIX lock by closing the file.
-    // Without the file, the CLI assumes that the directory is in use.
+    // The CLI probes server.lock to see if a server is running. In the same JVM, closing that file
+    // would release the server's POSIX lock, so delete it. The CLI then assumes that the data
+    // directory is in use.
     Files.delete(loaded.config().dataDir().resolve("server.lock"));
   }
 

@@ -30,7 +30,8 @@ public final class LiveFiles {
 
   /** Returns the files under a directory that contain any of the strings. */
   public static List<Path> containing(Path directory, String... strings) throws Exception {
-    // In another process: closing a file here would release an embedded server's lock on it.
+    // Search with grep in a separate process. Closing a file in this JVM would release any POSIX
+    // lock that an embedded server holds on it.
     String search = "LC_ALL=C grep -rlaF -D skip -e \"$1\" \"$0\"";
     while (true) {
       Shell.Result result = Shell.run(search, directory.toString(), String.join("\n", strings));

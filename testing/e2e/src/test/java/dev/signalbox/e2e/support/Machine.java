@@ -146,7 +146,10 @@ public final class Machine {
     return Rack.hold(command);
   }
 
-  /** The MAC address survives a reboot, so that the others' ARP caches stay correct. */
+  /**
+   * Attaches the machine to the test network. Uses the same MAC address on every boot, so that the
+   * other machines' ARP caches stay correct.
+   */
   private void connect() throws Exception {
     rack.run(
         "ip link add $0 type veth peer name eth0 address $1 netns $2; ip link set $0 master lan up",
@@ -313,7 +316,8 @@ public final class Machine {
 
   /** Waits until the server or worker has printed "ready". */
   public Machine awaitReady() throws Exception {
-    // In a long chaos run, five servers may each replay 50,000 entries at once.
+    // Allow three minutes, because in a long chaos test five servers may each replay 50,000 Raft
+    // log entries at once.
     Await.until(name + " is ready", Duration.ofMinutes(3), () -> isReady() || !isServiceRunning());
     if (!isServiceRunning()) {
       throw new IllegalStateException("the service of " + name + " ended:\n" + log());

@@ -29,8 +29,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 
 /**
- * AWS's STS and Secrets Manager, and Google's token exchange, on loopback. It verifies tokens as
- * they do: by the issuer's discovery document. A role trusts the namespace that it is named after.
+ * A loopback mock of AWS's STS and Secrets Manager, and of Google's token exchange. Like them, it
+ * verifies identity tokens through the issuer's OpenID discovery document. An IAM role accepts
+ * tokens from the Signalbox namespace of the same name.
  */
 public final class MockCloud implements AutoCloseable {
   public static final String ROLE = "arn:aws:iam::123456789012:role/";

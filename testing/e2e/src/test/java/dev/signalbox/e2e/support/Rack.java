@@ -58,7 +58,10 @@ public final class Rack implements AutoCloseable {
     throw new IOException(command + " failed: " + String.join("\n", output));
   }
 
-  /** The device name is the lock on a subnet: only one test can create it. */
+  /**
+   * Reserves a free subnet by creating a network device named after it. Only one process can create
+   * that name, so concurrent tests get different subnets.
+   */
   private int claimSubnet() throws Exception {
     String claim =
         "[[ -z $(ip route show root $1) ]] && ip link add $0 type veth peer name laptop netns $2";

@@ -21,7 +21,10 @@ import org.jspecify.annotations.Nullable;
  * for a test that kills or signals it, reads its log or JVM metrics, or needs its own JVM options.
  */
 public final class TestServer implements AutoCloseable {
-  /** Test servers exit before the optimizing compiler repays its CPU time. */
+  /**
+   * Disables the optimizing JIT compiler, because test servers exit too soon to benefit from the
+   * CPU time that it takes.
+   */
   public static final String QUICK_COMPILER = "-XX:TieredStopAtLevel=1";
 
   /** Avoids the full garbage collections that growing a small heap causes. */

@@ -150,7 +150,8 @@ final class BrowserLoginTest {
     String[] headers = {
       "Authorization", "Bearer x", "Origin", ORIGIN, "X-Forwarded-For", "192.0.2.7"
     };
-    // The default limit refills faster than a busy machine can exhaust it.
+    // Lower the rate limit on failed logins, because on a busy machine the default one refills
+    // faster than the test can exhaust it.
     assertThat(
             server
                 .cli(server.admin, "auth", "rate-limit", "set", "*", "--auth-failures", "2/h")

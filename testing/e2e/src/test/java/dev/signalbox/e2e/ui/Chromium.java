@@ -145,7 +145,8 @@ public final class Chromium
 
   /** The uncaught errors, console errors, CSP violations and dialogs of this test's pages. */
   public List<String> problems() {
-    // Playwright delivers events only during a call.
+    // Make a no-op call on each page, because Playwright delivers pending events, such as console
+    // errors, only during a call.
     pages().forEach(page -> page.evaluate("0"));
     return List.copyOf(problems);
   }
@@ -172,7 +173,10 @@ public final class Chromium
     return contexts.stream().flatMap(context -> List.copyOf(context.pages()).stream()).toList();
   }
 
-  /** Runs before the test's {@code @AfterEach} methods, which may stop the server. */
+  /**
+   * Saves screenshots of a failed test. This callback runs before the test's {@code @AfterEach}
+   * methods, which may stop the server.
+   */
   @Override
   public void afterTestExecution(ExtensionContext test) {
     test.getExecutionException().ifPresent(failure -> saveScreenshots(test, failure));
