@@ -117,7 +117,8 @@ public final class Main {
   }
 
   private static void close(Server server, CountDownLatch ended) {
-    // A server that stops by itself is already closed when the main thread's exit runs this hook.
+    // This shutdown hook also runs when the server has stopped by itself. It is already closed
+    // then, so close it only if it has not ended.
     if (ended.getCount() > 0) {
       server.close();
     }

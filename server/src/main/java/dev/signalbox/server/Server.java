@@ -157,7 +157,8 @@ public final class Server implements AutoCloseable {
     format = new DataFormat(dataDir);
     new ClusterEntry(config, dataDir, format).enter(context.blocking());
 
-    // The ports, the history and the task supervisor open in the background, so they come first.
+    // The network listeners, the run history and the task supervisor process initialize in the
+    // background. They are created first, so that this overlaps with the rest of startup.
     gate = new Gate(ServiceLimits.DEFAULT.withFakeTasks(config.fake()));
     keys = ServerKeys.load(config, dataDir);
     web = new WebAddress(config, context.local());
@@ -173,7 +174,8 @@ public final class Server implements AutoCloseable {
     archive = history.await();
     worker = opened("worker", workers.create(config, dataDir, stores, context.ticker()));
     if (context.local()) {
-      // Starts the worker early, because a CLI command is waiting for its first run.
+      // A local server is started on demand by a CLI command that is waiting to run a job, so its
+      // worker starts as early as possible.
       worker.begin();
     }
 
@@ -253,8 +255,8 @@ public final class Server implements AutoCloseable {
           return new Api(services, table);
         },
         security::authenticator);
-    // Registered again so that the ports close before the lower layers. The first registration
-    // covers an earlier startup failure.
+    // Resources close in reverse order of registration. The listeners were registered early in case
+    // startup failed; registering them again closes them before the layers that they call.
     context.closing().add("ports", listeners);
     context.closing().add("streams of other servers", members);
     context.closing().add("sessions of workers", workers);
@@ -274,8 +276,9 @@ public final class Server implements AutoCloseable {
     raft.replica().start();
     cluster.start();
     awaitReplay();
-    // Waits for an automatic feature level upgrade, so the first request can use the new features.
-    // A full disk ends the wait.
+    // If this leader is about to raise the cluster's feature level (the version that enables new
+    // features), waits for that, so that the first request can use them. Gives up if the log
+    // rejects writes, as on a full disk.
     while (raft.replica().leads()
         && raft.applier().raisesLevelAtOnce()
         && raft.log().rejection().isEmpty()

@@ -54,7 +54,10 @@ final class WarmUp implements AutoCloseable {
    */
   private static final long FREE_BYTES_MIN = 128L << 20;
 
-  /** Garbage-collecting a larger heap could pause a leader long enough to cause an election. */
+  /**
+   * The largest heap on which System.gc() is called after the warm-up. Collecting a larger one
+   * could pause a leader long enough to cause an election.
+   */
   private static final long COLLECTED_BYTES_MAX = 96L << 20;
 
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(3);
@@ -86,8 +89,8 @@ final class WarmUp implements AutoCloseable {
    */
   WarmUp start(boolean local) throws IOException {
     if (local ? setting.equals("on") && !WarmUpThreads.includeCurrent() : !setting.equals("off")) {
-      // This thread started the server, so its CPU wait time shows whether the machine is
-      // overloaded.
+      // Checks for CPU overload on the calling thread. It has just started the server, so the time
+      // that it spent waiting for a CPU is a meaningful sample.
       noteOverload();
       thread.start();
     } else if (Files.exists(directory)) {
@@ -175,8 +178,8 @@ final class WarmUp implements AutoCloseable {
   }
 
   /**
-   * Waits for the JIT compiler to catch up. It scans its whole queue for each method, so a backlog
-   * doubles the cost.
+   * Waits until the JIT compiler is nearly idle. The compiler scans its whole queue to pick each
+   * next method, so letting the queue grow would double the cost of compilation.
    */
   private void awaitCompiler() throws InterruptedException {
     CompilationMXBean compiler = ManagementFactory.getCompilationMXBean();

@@ -47,9 +47,9 @@ import software.amazon.awssdk.services.s3.model.UploadPartRequest;
 import software.amazon.awssdk.utils.Md5Utils;
 
 /**
- * A bucket behind the AWS SDK. Endpoint and region are always explicit, and so are credentials
- * unless the SDK's chain is chosen, because it reads profiles and asks the instance metadata
- * service.
+ * Accesses an S3 bucket with the AWS SDK. The endpoint, region and credentials come from
+ * Signalbox's configuration. The SDK's default credential chain is used only on request, because it
+ * reads AWS profiles and queries the instance metadata service.
  */
 final class S3Bucket implements Bucket {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
@@ -102,7 +102,10 @@ final class S3Bucket implements Bucket {
             .build();
   }
 
-  /** Read for each request, so that rotated files need no restart. */
+  /**
+   * Reads the configured credentials. Called for each request, so that rotating the key files needs
+   * no restart.
+   */
   private static AwsCredentials credentials(S3Config config) {
     String access = secret(config.accessKey());
     String secret = secret(config.secretKey());

@@ -26,7 +26,8 @@ import software.amazon.awssdk.services.sts.StsClient;
 import software.amazon.awssdk.services.sts.model.Credentials;
 
 /**
- * Reads AWS Secrets Manager as the role that an attempt's token may assume, never as the server.
+ * Reads secrets from AWS Secrets Manager. It exchanges a task attempt's identity token for an IAM
+ * role through STS, and never uses the server's own AWS credentials.
  */
 final class AwsSecretsClient implements StoreClient {
   private static final int SESSION_NAME_CHARS_MAX = 64;
@@ -49,7 +50,10 @@ final class AwsSecretsClient implements StoreClient {
         configure(SecretsManagerClient.builder().httpClientBuilder(http), store, settings).build();
   }
 
-  /** Everything is explicit, so that the SDK reads no profile and asks no metadata service. */
+  /**
+   * Sets the client's region, credentials and defaults explicitly, so that the AWS SDK neither
+   * reads the server's profile files nor queries the instance metadata service.
+   */
   private static <B extends AwsClientBuilder<B, ?>> B configure(
       B builder, SecretStore store, SecretStore.Aws settings) {
     if (!store.address().isEmpty()) {
@@ -113,7 +117,8 @@ final class AwsSecretsClient implements StoreClient {
               + ": "
               + Objects.requireNonNullElse(
                   e.awsErrorDetails().errorMessage(), "no reason was given");
-      // STS has two codes for an issuer that it cannot reach.
+      // STS reports in two ways that it could not fetch the token issuer's signing keys. Both count
+      // as temporary failures.
       boolean noKeys =
           code.equals("IDPCommunicationError")
               || reason.contains("Couldn't retrieve verification key");

@@ -73,7 +73,8 @@ final class VaultClient implements StoreClient {
 
     @Override
     public String read(String path) throws StoreException {
-      // As in "vault kv get", a path omits the "data/" that version 2 has after its mount.
+      // Looks up the path's mount and engine version. As with "vault kv get", users omit the
+      // "data/" segment that version 2 needs after the mount, so this client must insert it.
       JsonNode mount = send(authorized("sys/internal/ui/mounts/" + path)).path("data");
       String root = mount.path("path").asText();
       if (!Set.of("kv", "generic").contains(mount.path("type").asText())

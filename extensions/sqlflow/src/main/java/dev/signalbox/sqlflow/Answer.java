@@ -107,6 +107,7 @@ final class Answer implements PageRule, AutoCloseable {
   }
 
   /**
+   * Builds the response, adding buffered messages and any end-of-result marker.
    * @param ended whether the run has ended
    * @param succeeded whether the run succeeded, so that no error follows
    */
@@ -139,7 +140,8 @@ final class Answer implements PageRule, AutoCloseable {
           case LOG -> log(response.getLog());
           case NOTICE -> notice(response.getNotice().getText());
           case STATUS -> status(response);
-          // Packed and Arrow rows are produced only for readers that request them.
+          // Ignored: packed and Arrow rows are sent only on request, and this service never
+          // requests them.
           case PACKED_ROWS, ARROW_ROWS, KIND_NOT_SET -> true;
         };
     full |= !taken;
@@ -153,7 +155,8 @@ final class Answer implements PageRule, AutoCloseable {
   }
 
   private boolean head(dev.signalbox.api.v1.Head head) {
-    // A statement may have several results.
+    // A column header starts a new result. One statement may have several, so end the previous one
+    // first.
     endResult(0);
     if (head.getColumnsCount() == 1 && head.getColumns(0).getType().equals(Picture.TYPE)) {
       picture = end == null;
@@ -223,7 +226,8 @@ final class Answer implements PageRule, AutoCloseable {
 
     if (state.terminal()) {
 
-      // The attempt may have ended in the middle of a result.
+      // Ends any open result set, because the attempt may have stopped before its statement
+      // finished.
       endResult(0);
     }
     if (state.terminal() && state != AttemptState.SUCCEEDED) {

@@ -15,8 +15,9 @@ import java.util.BitSet;
  * @param rows the row count of the unfinished result, which the client buffers until it ends
  * @param unsigned the indexes of that result's unsigned columns
  * @param report the program's error output so far, which is sent when the run ends
- * @param results how much the client has received, in case a new attempt adopts the pods
- * @param picture whether the next row is a picture
+ * @param results how much of the results the client has received, to avoid duplicates if a new
+ * attempt takes over the task's running Kubernetes pods
+ * @param picture whether the next row holds an SVG image instead of data
  */
 record FetchState(
     String token, long rows, BitSet unsigned, String report, Count results, boolean picture) {

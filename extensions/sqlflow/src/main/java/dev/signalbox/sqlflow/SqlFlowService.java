@@ -102,7 +102,8 @@ public final class SqlFlowService {
    */
   private static String namespace(Caller caller, String requested) {
     if (caller.kind() != Caller.Kind.USER) {
-      // Ignores the field, which existing SQLFlow clients may have set to a Kubernetes namespace.
+      // For a caller that is not an authenticated user, the requested namespace is ignored:
+      // existing SQLFlow clients may send a Kubernetes namespace in that field.
       return FullName.DEFAULT;
     }
     if (!requested.isEmpty()) {
@@ -169,7 +170,10 @@ public final class SqlFlowService {
     }
   }
 
-  /** Checks that the fetched run is the job id's own: a signed id authorizes only that run. */
+  /**
+   * Rejects a fetch whose position refers to a different run than its signed job id. Such an id
+   * grants access only to the run that it was issued for.
+   */
   private void requireRunOfJob(Caller caller, String jobId, RunId run, Presence client) {
     if (SqlFlowJobIds.isSigned(jobId)) {
       try (Reading own = service.fetches().read(caller, SqlFlowJobIds.runToken(jobId), client)) {
@@ -223,7 +227,8 @@ public final class SqlFlowService {
   private void leave(Caller caller, Run run, Answer answer, Presence client) {
     boolean leased = run.submission().fetchTimeoutMs() > 0 && !run.state().terminal();
     if (leased && client.left()) {
-      // A viewer that disconnects must not cancel someone else's run.
+      // A disconnect cancels the run only if the caller may run jobs in its namespace. Otherwise a
+      // read-only user could cancel another user's run.
       if (caller.grants().allows(Role.RUNNER, FullName.namespace(run.spec().name()))) {
         absences.hungUp(caller, run.id());
       }

@@ -184,7 +184,8 @@ final class SqlFlowAnswersTest extends SqlFlowFixture {
     SqlFlowService one = service(with(1 << 22, LIMITS.waitMax(), LIMITS.logDelayMax()));
     FetchRequest request = begin();
     write(head(1, "i"), rows(0, 10_000));
-    // This fetch exceeds the small-response size, and waits for the rest of the result.
+    // This fetch takes the only permit for a large response, and keeps it while it waits for the
+    // rest of the result. The next fetch must therefore stay small.
     CompletableFuture<FetchResponse> holder = fetching(one, request, new Presence());
     awaitFetches(2);
     FetchResponse small = fetching(one, request, new Presence()).get(10, TimeUnit.SECONDS);

@@ -110,7 +110,8 @@ final class SqlFlowCallsTest extends GrpcFixture {
       }
       waiting.cancel(true);
     }
-    // A fetch that kept waiting would hold its thread for most of a minute.
+    // The executor terminates in time only if the cancelled fetches released their threads.
+    // Otherwise each would long-poll for most of a minute.
     threads.shutdown();
     assertThat(threads.awaitTermination(5, TimeUnit.SECONDS)).isTrue();
   }

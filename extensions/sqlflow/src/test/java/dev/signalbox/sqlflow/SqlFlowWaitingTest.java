@@ -255,7 +255,8 @@ final class SqlFlowWaitingTest extends SqlFlowFixture {
     FetchRequest request = begin();
     write(head(1, "i"), rows(0, 4_000));
     fetching(strict, request, new Presence()).get(10, TimeUnit.SECONDS);
-    // The client is allowed four seconds for these rows. Most of the fetches are lease renewals.
+    // The server allows the client four seconds to decode 4,000 rows, and keeps renewing the run's
+    // lease meanwhile. Each renewal counts as a fetch here.
     awaitFetches(30);
   }
 }

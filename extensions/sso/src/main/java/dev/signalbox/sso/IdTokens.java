@@ -53,7 +53,8 @@ record IdTokens(SsoProvider.Client client, JWKSet keys) {
     } catch (BadJOSEException | JOSEException e) {
       throw rejected(cause(String.valueOf(e.getMessage())));
     }
-    // Nimbus accepts a token that another client has requested for several audiences.
+    // Checks the authorized party (azp), because the Nimbus library accepts a token that was issued
+    // to another client if this client is among its audiences.
     if (!client.id().equals(claims.getOrDefault("azp", client.id()))) {
       throw rejected(foreignAudience());
     }
@@ -71,7 +72,10 @@ record IdTokens(SsoProvider.Client client, JWKSet keys) {
         : client.issuer();
   }
 
-  /** Nimbus tells the causes apart only by its messages. A test covers each of them. */
+  /**
+   * Translates a validation error of the Nimbus library into an explanation for users. It matches
+   * message text, because Nimbus has no error codes. A test covers each case.
+   */
   private String cause(String message) {
     if (message.startsWith("Expired")) {
       return "it has expired; check the clocks of the server and the provider";

@@ -150,7 +150,10 @@ record Logins(Providers providers, LoginHandles handles, Tokens tokens) {
     return session;
   }
 
-  /** A concurrent login of the same user may have deleted the session already. */
+  /**
+   * Replaces a stored session, or deletes it if {@code to} is empty. Does nothing if a concurrent
+   * login of the same user has already deleted it.
+   */
   private void change(ApiToken session, Optional<ApiToken> to) {
     tokens.store().update(ApiToken.KIND, session.id(), found -> found.flatMap(_ -> to));
   }

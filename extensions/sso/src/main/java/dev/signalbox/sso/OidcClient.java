@@ -143,7 +143,10 @@ final class OidcClient {
     return response.getBody();
   }
 
-  /** Fetched for each login, so that a new key works and a withdrawn one fails at once. */
+  /**
+   * Fetches the provider's signing keys. They are not cached, so that a new key works and a
+   * withdrawn one fails at once.
+   */
   private JWKSet keys() {
     URI uri = metadata().getJWKSetURI();
     try {
@@ -299,7 +302,8 @@ final class OidcClient {
     if (claims.containsKey("email") && !Objects.equals(claims.get("email"), all.get("email"))) {
       all.keySet().removeAll(UserClaims.EMAIL_FLAGS);
     }
-    // A verification flag is valid only for the email address from the same source.
+    // The ID token's claims override those of UserInfo. Its email-verified flags are skipped if it
+    // has no email, because they must not vouch for an address from UserInfo.
     claims.forEach(
         (name, value) -> {
           if (claims.containsKey("email") || !UserClaims.EMAIL_FLAGS.contains(name)) {

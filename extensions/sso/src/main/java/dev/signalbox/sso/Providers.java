@@ -46,7 +46,8 @@ final class Providers {
     SsoProvider provider = effective(settings());
     synchronized (this) {
       if (cached == null || !cached.provider().equals(provider)) {
-        // The JDK closes the earlier HTTP client once its last request has ended.
+        // The replaced client needs no close call: the JDK releases its HTTP client once the last
+        // request has ended.
         cached = clientFor(provider);
       }
       return cached;

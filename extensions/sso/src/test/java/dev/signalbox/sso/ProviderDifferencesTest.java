@@ -59,7 +59,10 @@ final class ProviderDifferencesTest {
         .hasMessageContaining("another issuer");
   }
 
-  /** Sends no request: the issuer is only compared. */
+  /**
+   * Verifies a token whose issuer claim lacks "https://". The issuer URL is only compared, never
+   * contacted.
+   */
   private Map<String, Object> verifyWithoutScheme(String issuer) throws Exception {
     var client = new SsoProvider.Client(issuer, FakeProvider.CLIENT, "", List.of(), "");
     String token =

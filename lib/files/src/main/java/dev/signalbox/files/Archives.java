@@ -216,7 +216,8 @@ public final class Archives {
         continue;
       }
       String name = name(entry);
-      // Decoding puts a question mark in the place of each byte that is not UTF-8.
+      // Decoding replaces invalid UTF-8 with a placeholder, so two different file names can become
+      // equal. Reject that, instead of overwriting one file with the other.
       if (files.containsKey(name) && (name.contains("?") || name.contains("\ufffd"))) {
         throw notText(name);
       }
@@ -240,7 +241,7 @@ public final class Archives {
     return files;
   }
 
-  /** An existing file takes precedence over an empty directory. */
+  /** Creates the directory, unless a file already occupies its path or that of a parent. */
   private static void createUnlessFile(Path directory) throws IOException {
     Path existing = directory;
     while (!Files.exists(existing)) {

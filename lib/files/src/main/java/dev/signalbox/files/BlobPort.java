@@ -5,7 +5,10 @@ import java.io.IOException;
 
 /** Reads and writes a cluster's blobs in chunks. Any call may be retried on any server. */
 public interface BlobPort {
-  /** Fits the default request size of nginx, also as base64. */
+  /**
+   * The largest upload chunk. Even as base64, it fits the default request size limit of an nginx
+   * proxy.
+   */
   int WRITE_BYTES_MAX = 512 * 1024;
 
   int READ_BYTES_MAX = 1024 * 1024;

@@ -59,14 +59,17 @@ final class AssetReader {
     this.readable = problems.count() == before;
   }
 
-  /** Whether tasks run in a copy of the assets even where the job's directory is available. */
+  /**
+   * Whether the job uses the project form, {@code assets: {root, paths, exclude}}. Its tasks then
+   * run in a copy of those files, even if the job file's directory is available.
+   */
   boolean isProject() {
     return project != null;
   }
 
   /**
-   * Reads a calendar file. It is stored as an asset, so that a version can be exported and
-   * restored. Call this before {@link #read()}.
+   * Reads a schedule's holiday calendar file. It is stored with the job's other files, so that this
+   * version of the job can be exported and restored. Call this before {@link #read()}.
    */
   Optional<byte[]> calendar(YamlNode.Scalar at) {
     String path = at.text().replaceFirst("^\\./", "");
@@ -151,8 +154,8 @@ final class AssetReader {
   /** The size of each asset, by the name that tasks see. */
   Map<String, Long> sizes() {
     if (!JobKeys.ASSETS.isIn(job)) {
-      // A calendar file alone does not count as assets, so the tasks' working directory is
-      // unchanged.
+      // Without an "assets" key, the only stored files are the schedule's holiday calendars. Omit
+      // them, so that they do not affect the tasks' working directories.
       return Map.of();
     }
     Map<String, Long> sizes = new TreeMap<>(rest.large());
@@ -161,10 +164,10 @@ final class AssetReader {
   }
 
   /**
-   * Gives each task with a private working directory a copy of the assets there. Two cases must opt
-   * in with a relative workdir, except in a project: jobs that reference the assets directory,
-   * which may predate this rule and expect an empty directory; and containers, which use their
-   * image's working directory.
+   * Configures tasks that have a private working directory to start with a copy of the job's files
+   * (assets) in it. Unless {@link #isProject} is true, two cases must opt in with a relative
+   * workdir: jobs that refer to the separate assets directory, because they may expect an empty
+   * working directory; and containers, which use their image's working directory.
    */
   List<TaskSpec> withAssetsInWorkdirs(List<TaskSpec> tasks) {
     if (sizes().isEmpty()

@@ -22,7 +22,10 @@ import java.util.stream.Stream;
 
 /** Finds comparisons between a reference and a constant that it can never equal. */
 record ConstantHints(JobSpec job) {
-  /** Includes non-terminal states, which a task can observe with a rule such as first-done. */
+  /**
+   * The task states that a condition may compare with. Unfinished states are included, because a
+   * trigger rule such as first-done starts a task while other upstream tasks still run.
+   */
   private static final List<String> STATES =
       Stream.of(TaskState.values()).map(state -> state.name().toLowerCase(Locale.ROOT)).toList();
 
@@ -31,7 +34,8 @@ record ConstantHints(JobSpec job) {
   }
 
   /**
-   * Ignores != comparisons, because an event filter may exclude values that the job would reject.
+   * Returns the warnings for a condition that filters triggering events. Skips != comparisons,
+   * because a filter may deliberately exclude a value that the job's parameter does not allow.
    */
   List<String> inEventFilter(String condition) {
     return in(condition, operator -> operator.compares() && operator != Condition.Operator.UNEQUAL);

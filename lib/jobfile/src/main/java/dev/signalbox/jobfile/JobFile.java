@@ -170,7 +170,8 @@ public final class JobFile {
             assets,
             limits);
     WebhookKeys.check(job, spec, schedule);
-    // Problems that have a position are already reported. This checks the combined size.
+    // The individual settings were validated above, so a problem found here concerns the job's
+    // total size. It has no position, and is reported at the start of the file.
     SpecCheck.check(spec)
         .forEach(problem -> problems.add(Place.START, ErrorCode.JOB_TOO_LARGE, problem.toString()));
     return problems.isEmpty()

@@ -36,14 +36,20 @@ public final class JobHints {
   private static final Pattern SHELL_VARIABLE =
       Pattern.compile("\\$\\{?([A-Za-z_]\\w*+)(?!\\.\\w+})");
 
-  /** A file without these words cannot get a hint about a comparison or an ineffective key. */
+  /**
+   * Matches the words that a job file must contain to get a warning about a comparison or an
+   * ineffective key. {@link #mayApply} uses it as a cheap prefilter.
+   */
   private static final Pattern KEYS =
       Pattern.compile(
           "\\b(if|state|until|defaults|retry|exit-codes|parallel|load|default|(?i:getvariable))\\b");
 
   private static final Pattern STEP = Pattern.compile("[*?\\d]/\\d");
 
-  /** Matches shell scripts. Other languages may give {@code ${a.b}} their own meaning. */
+  /**
+   * Matches the start of a shell script: no shebang, or one that names a shell. Scripts in other
+   * languages may use {@code ${a.b}} legitimately, so it is no sign of a mistake there.
+   */
   private static final Pattern SHELL_SCRIPT = Pattern.compile("(?!#!)|#![^\n]*sh\\b");
 
   /**
@@ -51,7 +57,10 @@ public final class JobHints {
    */
   private static final Set<String> COMMON_VARIABLES = Set.of("PATH", "HOME", "USER", "PWD");
 
-  /** Keyed by the offending text, so that the tasks of a {@code for-each} share one hint. */
+  /**
+   * The warnings found so far, keyed by the text that caused them. The copies of a {@code for-each}
+   * task therefore produce only one warning.
+   */
   private final Map<String, String> hints = new LinkedHashMap<>();
 
   private JobHints() {}

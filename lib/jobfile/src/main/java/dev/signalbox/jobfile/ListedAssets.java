@@ -12,9 +12,9 @@ import java.util.WeakHashMap;
 import java.util.function.Predicate;
 
 /**
- * Tests whether a registered job names its assets by path, as opposed to having their content
- * inline. Every release has stored the job file, so this also works for old versions. Each file is
- * parsed once. Not thread-safe.
+ * Tests whether a registered job lists its files (assets) by path, instead of containing them
+ * inline. It parses the stored job file, which is available even for jobs registered by old
+ * releases. Each file is parsed once. Not thread-safe.
  */
 public final class ListedAssets implements Predicate<JobVersion> {
   private final Map<String, Boolean> byText = new WeakHashMap<>();

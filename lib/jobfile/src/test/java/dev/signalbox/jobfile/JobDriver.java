@@ -170,7 +170,10 @@ final class JobDriver {
     return retry(run(), run().submission().spec(), selection, params);
   }
 
-  /** Submits a retry, unless it conflicts with another one. */
+  /**
+   * Plans a retry of the run {@code before}, and submits it unless the plan conflicts with another
+   * retry of the same original run.
+   */
   PlannedRetry retry(Run before, JobSpec job, Selection selection, Map<String, String> params) {
     Values values =
         ValueNames.withoutVariables(before.submission().values()).with(Values.of(params));

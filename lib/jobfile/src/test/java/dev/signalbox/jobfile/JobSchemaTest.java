@@ -26,7 +26,10 @@ class JobSchemaTest {
     }
   }
 
-  /** Editors would flag any key that the parser accepts but the schema lacks. */
+  /**
+   * The JSON Schema must list every key that the parser accepts, or editors would flag valid job
+   * files. The made-up key {@code qqqqqqqq} marks the map under test.
+   */
   @ParameterizedTest
   @CsvSource(
       delimiter = ';',

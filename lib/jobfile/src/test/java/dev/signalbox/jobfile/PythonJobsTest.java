@@ -77,7 +77,10 @@ class PythonJobsTest {
         .toList();
   }
 
-  /** The completed child tasks, as a separate worker computes them. */
+  /**
+   * The completed child tasks (dbt nodes) of task "m", read from the serialized part of the run
+   * that a remote worker receives.
+   */
   private List<String> done() {
     return ChildTasks.done(
         RunCodec.decode(RunCodec.encode(job.run().only(job.run().spec().indexOf("m")))), 0);
@@ -88,7 +91,8 @@ class PythonJobsTest {
     job.submit("tasks: {m: {dbt: {}, retries: 1}}");
     report("a", "SUCCEEDED");
     report("b", "RUNNING");
-    // A restarted worker reads the log from its start.
+    // A restarted worker rereads dbt's log and repeats old reports. This stale one must not undo
+    // the success of "a".
     report("a", "RUNNING");
     AttemptKey lost = job.key("m");
     job.end("m", Outcome.lost("gone"));

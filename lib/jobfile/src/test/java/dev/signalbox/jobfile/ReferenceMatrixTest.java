@@ -267,7 +267,10 @@ class ReferenceMatrixTest {
       return jobs;
     }
 
-    /** The task that runs last, which may be an item or a task of the called job. */
+    /**
+     * The index of the currently running task. It is not looked up by name, because it may be a
+     * loop item or belong to another job that the tested job started.
+     */
     int task(JobDriver jobs) {
       return jobs.run().spec().indexOf(jobs.running().getFirst());
     }

@@ -85,7 +85,8 @@ class SeparateRunsTest {
   }
 
   /**
-   * A task should start runs until one succeeds or retries run out, and end with the last run's
+   * Each item of the task "call" starts the job "inner" as a separate run. Despite random worker
+   * losses, it must start another run only to retry a failed one, and must end with its last run's
    * outcome.
    */
   @ParameterizedTest

@@ -28,7 +28,8 @@ class TaskEventsTest {
   private final DatasetDriver data = new DatasetDriver(driver);
 
   /**
-   * Runs the poller once on its schedule. It sends an event for each id, and remembers the last.
+   * Simulates one scheduled run of the job "poll". Its task sends an event for each id, and outputs
+   * the last id as its saved state.
    */
   private Run poll(String event, String... ids) {
     long knownMs = driver.state.plans().get("poll").orElseThrow().knownMs();

@@ -117,8 +117,9 @@ case FAKE -> "fake: succeed";
         var submit = new RunCommand.SubmitRun(Submission.of(good.spec()));
         assertThat(Entry.decodeCommand(Entry.encode(submit))).as(file).isEqualTo(submit);
       } else {
-        // Only the listed keys may be accepted yet fail here: they also need a timeout, a program
-        // or another task name.
+        // The file was rejected, so this kind of task must not claim to accept the key. The listed
+        // keys are exempt: they also need a timeout, a program or another task name, which the
+        // example may lack.
         assertThat(
                 kind.accepts(key)
                     && !List.of("on-timeout", "container", "pod-template", "item-of")

@@ -18,9 +18,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * An invocation of the Python runner.
- * @param params by name, the text of each argument and its JSON; for a loop's item, also its exact
- * JSON
+ * An invocation of the runner, the bundled Python program that executes tasks and compiles Python
+ * jobs.
+ * @param params for each argument's name, its value as text and as JSON; a {@code for-each} item
+ * also has its exact JSON
  * @param items a command's arguments, a script, or other input specific to the kind
  */
 public record RunnerCall(
@@ -49,9 +50,9 @@ public record RunnerCall(
           "task.py");
 
   /**
-   * The shell runs this line as a command, and Python reads it as the start of a docstring. The
-   * first interpreter only locates the environment, so -S skips site packages, whose hooks can take
-   * longer than the task.
+   * The header that lets /bin/sh restart the script in Python: the shell runs the second line,
+   * while Python reads it as the start of a docstring. That interpreter only locates the task's
+   * Python environment, so -S skips site packages, whose hooks can take longer than the task.
    */
   private static final String SHELL_START = "#!/bin/sh\n\"\"\"exec\" python3 -S \"$0\"\n";
 
@@ -85,7 +86,8 @@ public record RunnerCall(
 
   /** A script that is valid for both {@code /bin/sh} and Python. */
   public String script() {
-    // JSON's strings, and its arrays and objects of them, are valid Python.
+    // Writes the runner's arguments as JSON. They consist only of strings, arrays and objects,
+    // which are also valid Python literals.
     return HEADS.computeIfAbsent(kind, RunnerCall::head)
         + String.join(
             ",",
@@ -97,8 +99,9 @@ public record RunnerCall(
   }
 
   /**
-   * The script as statements to append to a Python file. The embedded modules must stay comments of
-   * that file.
+   * Returns the script as an {@code exec} call to append to a Python file. The {@code #:} comment
+   * lines stay outside that call, because the runner reads its embedded modules from the file's
+   * comments.
    */
   public String statements() {
     Map<Boolean, String> parts =

@@ -42,7 +42,8 @@ final class DateText {
   /** Compiles a strftime pattern. A date-only pattern also accepts a trailing time. */
   private static DateTimeFormatter compile(String pattern) {
     DateTimeFormatterBuilder format = new DateTimeFormatterBuilder().parseCaseInsensitive();
-    // Without separators, each field needs its full width.
+    // If fields are adjacent, as in %Y%m%d, only their width separates them, so months, days and
+    // times need two digits.
     int digits = pattern.matches(".*%[YymdHIMS]%[YymdHIMS].*") ? 2 : 1;
     for (int at = 0; at < pattern.length(); at++) {
       if (pattern.charAt(at) == '%' && at + 1 < pattern.length()) {

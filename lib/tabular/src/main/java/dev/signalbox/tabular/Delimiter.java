@@ -73,7 +73,8 @@ record Delimiter(char character, boolean quotes, int skip) {
     if (!regular.isEmpty()) {
       return best(regular, format);
     }
-    // In a one-column TSV file, field counts cannot show whether quotes are literal characters.
+    // The fallback is a one-column file, whose field counts cannot show whether quotes are syntax
+    // or data. For TSV, treat them as syntax only if the sample parsed without a quoting error.
     boolean quotes =
         usual != '\t'
             || fits.stream().anyMatch(fit -> fit.delimiter.character == usual && fit.parsed);
@@ -81,8 +82,9 @@ record Delimiter(char character, boolean quotes, int skip) {
   }
 
   /**
-   * Chooses among delimiters that all fit. The one that yields the most columns may be wrong,
-   * because text and numbers often contain commas.
+   * Chooses among delimiters that all split the sample evenly. The earliest header wins, then a
+   * tab; any other tie is an error. The column count does not decide, because text and numbers
+   * often contain commas.
    */
   private static Delimiter best(List<Fit> regular, FileFormat format) {
     Fit first = regular.getFirst();
@@ -126,7 +128,8 @@ record Delimiter(char character, boolean quotes, int skip) {
         lines.removeLast();
       }
     } catch (TableFileException e) {
-      // The sample may end inside quotes.
+      // An unclosed quote is not an error if the sample is only the start of the file: it may have
+      // been cut inside a quoted field.
       parsed = !file.isComplete() && String.valueOf(e.getMessage()).endsWith("not closed");
     }
     int header = 0;

@@ -180,7 +180,8 @@ public final class FileColumn {
       return word(text);
     }
     if (!style.decimalIsGiven && separator < 0 && NumberText.mayBeCode(text)) {
-      // Other decimals in this column show that the field is a number, not an identifier.
+      // The field could be an identifier, such as a phone number. Read it as a number only if this
+      // column already had decimal numbers; null leaves it as text.
       return decimalWasSeen() ? number(number) : null;
     }
     if (doubt.isEmpty() && isAmbiguous(text)) {

@@ -68,7 +68,8 @@ public final class FirstRows {
     if (end <= 0) {
       throw new TableFileException("its first row is too long");
     }
-    // In little-endian UTF-16, a zero byte completes the line feed.
+    // In little-endian UTF-16 a line break is followed by a zero byte. Keep that byte, so that the
+    // cut does not split a character.
     return Arrays.copyOf(text, (text[end] == 0 && end % 2 == 1) ? end + 1 : end);
   }
 

@@ -134,7 +134,10 @@ record Header(List<String> names, long line, int first, int titles, boolean gues
     return names;
   }
 
-  /** A name above a column of numbers or dates shows that this line is the header. */
+  /**
+   * Whether the line is clearly a header: it has text above at least one column of numbers or
+   * dates.
+   */
   private static boolean isConfirmed(Line header, List<Line> rows) {
     return confirmations(header, rows) > 0;
   }

@@ -142,7 +142,8 @@ public final class Release04Csv implements Closeable {
               : time.group(3) == null ? Value.Kind.TIMESTAMP : Value.Kind.TIMESTAMP_TZ,
           text);
     }
-    // Where semicolons separate fields, 1.234 often means 1234.
+    // Quoted fields stay text. So does 1.234 in a semicolon-separated file, where the point often
+    // groups thousands.
     if (form == Line.Form.QUOTED || (delimiter == ';' && GROUPED.matcher(text).matches())) {
       return Value.Text.of(text);
     }

@@ -115,8 +115,9 @@ public final class TableFile {
       }
       all.add(evidence);
     }
-    // Unless the delimiter is a semicolon, 1,2 may be a list. It must not cause 1.250 in another
-    // column to be read as 1250.
+    // Decides whether the decimal separator seen in some columns applies to the others. A comma
+    // does only in a semicolon-separated file. Elsewhere "1,2" may be a list, which must not turn
+    // another column's 1.250 into 1250.
     boolean agree = shown.size() == 1 && (layout.delimiter() == ';' || shown.contains('.'));
     char common = agree ? shown.iterator().next() : NumberText.UNKNOWN;
     for (String name : header.names()) {

@@ -81,7 +81,8 @@ public final class TextFile {
     if (startsWith(start, "fffe") || startsWith(start, "feff")) {
       return StandardCharsets.UTF_16;
     }
-    // Detects UTF-16 by a zero byte, because a header's first character is nearly always ASCII.
+    // Detects UTF-16 without a byte order mark. The first character is nearly always ASCII, so one
+    // of its two bytes is zero, and which one shows the byte order.
     if (start.length > 1 && (start[0] == 0) != (start[1] == 0)) {
       return start[0] == 0 ? StandardCharsets.UTF_16BE : StandardCharsets.UTF_16LE;
     }

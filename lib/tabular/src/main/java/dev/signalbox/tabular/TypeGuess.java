@@ -12,7 +12,10 @@ import java.util.UUID;
 
 /** Finds the type of a file's column: the narrowest usual one that holds all of its values. */
 final class TypeGuess {
-  /** A double has at least this many digits, so SQLite stores such decimals as numbers too. */
+  /**
+   * The number of decimal digits that a double always preserves. It is the preferred precision of
+   * an inferred DECIMAL, because SQLite can store such values as numbers.
+   */
   private static final int DOUBLE_DIGITS = 15;
 
   private static final int DECIMAL_DIGITS = 38;

@@ -51,7 +51,8 @@ class SpellingsTest {
     List<String> wrong = new ArrayList<>();
     for (long seed = SEED; seed < SEED + seeds && wrong.size() < 10; seed++) {
       Spelling spelling = new Spelling(seed);
-      // With commas between the fields, 12.345 is standard CSV for a fraction.
+      // A comma-separated file that writes 12345 as 12.345 looks like standard CSV with a fraction.
+      // The reader cannot detect that, so the test sets the "decimal" option in advance.
       FileFormat format =
           spelling.groupsWithPointsBetweenCommas()
               ? spelling.with(FileFormat.NONE, "decimal")

@@ -138,7 +138,8 @@ public final class ClusterTrust extends X509ExtendedTrustManager {
       checkDates(chain[0], Instant.now());
       own.check(chain, authType, engine);
     } else {
-      // An organization's own CA may also have issued a proxy's certificate.
+      // Not a certificate of one of the cluster's servers, so the fallback verifier decides. That
+      // includes a proxy's certificate from the same CA, if the cluster uses its organization's CA.
       other.check(chain, authType, engine);
     }
   }

@@ -127,7 +127,8 @@ public final class CsvRows implements RowVisitor {
     String text = new String(utf8, offset, count, StandardCharsets.UTF_8);
     boolean number = kind == Kind.DECIMAL && Formulas.isNumber(text);
     byte[] safe = (number ? text : Formulas.disarm(text)).getBytes(StandardCharsets.UTF_8);
-    // Text is always quoted, so that an import that also splits at spaces keeps it in one cell.
+    // Quotes everything but numbers, so that text stays in one cell even if the spreadsheet's CSV
+    // import also splits at spaces.
     field(safe, 0, safe.length, number);
   }
 

@@ -34,7 +34,10 @@ public final class SpecMessages {
     return message.build();
   }
 
-  /** Converts a parameter without its default, which is stored in the job or the approval. */
+  /**
+   * Converts a parameter declaration to an API message. The default value is left unset, because
+   * the declaring job or approval task stores it separately.
+   */
   public static Parameter.Builder parameter(dev.signalbox.core.job.Parameter declared) {
     return Parameter.newBuilder()
         .setName(declared.name())
@@ -98,7 +101,8 @@ public final class SpecMessages {
               .setUrl(probe.url())
               .setContains(probe.contains())
               .setEvery(duration(probe.everyMs()));
-      // Other task kinds have no message, and appear only in the run's definition.
+      // The remaining actions are sent as a command line if they have one. Otherwise the API shows
+      // them only in the run's full job definition.
       default ->
           ActionCodec.command(action).ifPresent(argv -> task.getCommandBuilder().addAllArgv(argv));
     }

@@ -49,7 +49,7 @@ class CsvRowsTest {
   @EnumSource
   void bothLayoutsGiveTheTextOfTheValues(Dialect dialect) {
     for (int round = 0; round < 6; round++) {
-      // A column without NULL has no validity bitmap.
+      // Every other round has no NULLs, to also test columns that omit Arrow's validity bitmap.
       int nullPercent = round % 2 == 0 ? 0 : 20;
       List<List<Value>> rows =
           Stream.generate(() -> TYPES.stream().map(type -> value(type, nullPercent)).toList())

@@ -139,8 +139,8 @@ public final class ClusterWatch {
       if (each.silentMs() > alertAfter.toMillis() && !down.contains(id)) {
         report(id, true, "it has not responded for " + Spans.text(alertAfter.toMillis()));
       } else if (down.contains(id) && cluster.conditions().renewedLately(id)) {
-        // Only a lease renewal proves that the server is back, because Raft's idle timer restarts
-        // with each new leader.
+        // Clears the alert only after the server has renewed its lease. A low silentMs proves
+        // nothing, because each new leader restarts that timer.
         report(id, false, "it is responding again");
       }
     }

@@ -101,8 +101,8 @@ public final class HandOver {
   /** Detects a slow disk on the leader, which delays every commit. */
   static final class SlowDisk {
     /**
-     * Consecutive slow checks required, because any disk stalls briefly and a leader transfer would
-     * take as long.
+     * How many consecutive checks must find the disk slow. One is not enough: every disk stalls
+     * briefly, and transferring leadership would take as long as such a stall.
      */
     private static final int ROUNDS = 2;
 

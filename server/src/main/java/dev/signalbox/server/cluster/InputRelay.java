@@ -52,7 +52,8 @@ record InputRelay(OtherServers others, Replica replica, Executor blocking) imple
             .setData(UnsafeByteOperations.unsafeWrap(part.data()))
             .setEnd(part.end())
             .build();
-    // A separate worker may be connected to any server.
+    // A worker embedded in a server has that server's id. A standalone worker may be connected to
+    // any server, so all of them are candidates.
     List<Member> hosts =
         others.group().members().find(worker.value()).map(List::of).orElseGet(others::all);
     return others

@@ -91,7 +91,8 @@ public final class LeaderCalls implements LeaderPort {
     Uncaught.watch(
         channels
             .send(to.address(), LinkRequest.newBuilder().setPropose(request), CALL_MS_MAX)
-            // Not on the event loop, because callers' continuations may call the leader again.
+            // Handles the response on the blocking executor instead of the event loop, because code
+            // that depends on the outcome may call the leader again.
             .map(sent -> sent.handleAsync(LeaderCalls::proposed, blocking))
             .orElseGet(() -> call(to, stub -> stub.propose(request)))
             .thenAccept(response -> answered(commands, response))
@@ -119,7 +120,8 @@ public final class LeaderCalls implements LeaderPort {
     }
     PositionRequest request = PositionRequest.getDefaultInstance();
     return Optional.of(LinkRequest.newBuilder().setPosition(request))
-        // Earlier releases accept this call only as a unary RPC, not on the shared stream.
+        // Uses the shared stream only if the cluster's feature level shows that the leader supports
+        // this call there. Earlier releases accept it only as a unary RPC.
         .filter(_ -> level.has(Feature.FORWARDED_COMMANDS))
         .flatMap(call -> channels.send(to.address(), call, CALL_MS_MAX))
         .map(sent -> sent.thenApply(LinkResponse::getPosition))

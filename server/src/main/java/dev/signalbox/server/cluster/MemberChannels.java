@@ -58,7 +58,10 @@ public final class MemberChannels implements MemberCalls, AutoCloseable {
   private static final long KEEP_ALIVE_S = 10;
   private static final long RETIRE_S = 5;
 
-  /** A smaller message fits into HTTP/2's initial flow-control window, so it is sent whole. */
+  /**
+   * Messages up to this size fit into HTTP/2's initial flow-control window, and are sent whole. A
+   * failed larger one may leave unsent data buffered, so its connection is closed.
+   */
   private static final int SENT_AT_ONCE_BYTES = 60_000;
 
   private final ConcurrentHashMap<String, ManagedChannel> raftChannels = new ConcurrentHashMap<>();
@@ -282,7 +285,8 @@ public final class MemberChannels implements MemberCalls, AutoCloseable {
         .executor(blocking)
         .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MS_MAX)
         .maxInboundMessageSize(MESSAGE_BYTES_MAX)
-        // A fixed window, because its automatic tuning sends a ping after every response.
+        // Fixes the size of the HTTP/2 flow-control window, because gRPC's automatic window tuning
+        // sends a ping after every response.
         .flowControlWindow(MESSAGE_BYTES_MAX)
         .keepAliveTime(KEEP_ALIVE_S, TimeUnit.SECONDS);
   }
@@ -305,8 +309,8 @@ public final class MemberChannels implements MemberCalls, AutoCloseable {
     } catch (StatusRuntimeException e) {
       if (request.length > SENT_AT_ONCE_BYTES
           && channel.getState(false) == ConnectivityState.READY) {
-        // If a server rejects a message before reading all of it, gRPC keeps the unsent part in
-        // direct memory until the connection closes.
+        // Closes the connection to avoid a leak: if a server rejects a message before reading all
+        // of it, gRPC keeps the unsent part in direct memory until then.
         raftChannels.remove(address, channel);
         links.remove(channel);
         channel.shutdownNow();

@@ -58,7 +58,8 @@ public final class Membership {
     }
     List<String> reachable = exchangeAddresses();
     if (settled || group.leader().filter(leader -> leader.id().equals(self.id())).isPresent()) {
-      // A leader whose address changed steps down first; see HandOver.
+      // Requests no admission if the stored address is current, or if this server is the leader. A
+      // leader whose address changed must first give up leadership, which HandOver does.
       return;
     }
     AdmitRequest request =
@@ -93,8 +94,8 @@ public final class Membership {
   }
 
   /**
-   * Exchanges addresses with the other servers, even if all have changed. Returns the reachable
-   * addresses.
+   * Exchanges current addresses with the other servers, and returns those that respond. It also
+   * tries the configured seed addresses, in case every member's address has changed.
    */
   private List<String> exchangeAddresses() {
     Set<String> addresses = new LinkedHashSet<>(self.seeds());
@@ -163,7 +164,8 @@ public final class Membership {
           "the address belongs to the leader, " + self.id() + "; set another with --advertise");
     }
     if (before.isPresent()) {
-      // A new id at the same address means that the old member's data directory was lost.
+      // Another member is registered at the newcomer's address. That server lost its data directory
+      // and returned with a new id, so the old entry is removed.
       now = Voters.without(now, before.get());
       LOG.info("event=replaced id={} by={}", before.get().id(), id);
     }

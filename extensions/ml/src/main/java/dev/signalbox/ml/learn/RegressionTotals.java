@@ -8,7 +8,10 @@ import org.jspecify.annotations.Nullable;
 final class RegressionTotals implements Metrics.Totals {
   private static final int BINS = 1 << 16;
 
-  /** Keras divides by this instead of a label of 0. */
+  /**
+   * The smallest divisor of a relative error, so that a label of 0 does not divide by zero. Keras
+   * uses the same value.
+   */
   private static final double MIN_LABEL = 1e-7;
 
   private final Moments labels = new Moments();

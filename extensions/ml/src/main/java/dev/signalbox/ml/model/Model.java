@@ -38,7 +38,10 @@ public record Model(
     Map<String, Double> metrics,
     byte[] parameters,
     Scoring scoring) {
-  /** Format 2 marks the models that a reader of format 1 would apply wrongly. */
+  /**
+   * The newest metadata format. A model is written as format 2 only if a release that knows just
+   * format 1 would apply it wrongly; such a release then rejects the model.
+   */
   private static final int FORMAT = 2;
 
   private record Metadata(
@@ -76,7 +79,10 @@ public record Model(
         Scoring.DEFAULT);
   }
 
-  /** The scoring is stored outside the metadata, because release 0.3 rejects new fields there. */
+  /**
+   * Returns a copy with other scoring settings. They are stored outside the JSON metadata, because
+   * Signalbox 0.3 rejects unknown fields there.
+   */
   public Model withScoring(Scoring value) {
     return new Model(
         estimator, objective, statement, features, label, rows, metrics, parameters, value);

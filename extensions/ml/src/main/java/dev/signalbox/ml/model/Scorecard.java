@@ -25,7 +25,10 @@ public final class Scorecard {
   private final Metrics baseline;
   private final float[] constant;
 
-  /** The loss comes first, and then the requested metrics or else the defaults. */
+  /**
+   * Creates a scorecard that reports the loss, followed by the {@code requested} metrics, or by the
+   * default metrics if that list is empty.
+   */
   public Scorecard(List<String> requested, Label label, Scoring scoring) {
     this.label = label;
     this.scoring = scoring;
@@ -59,7 +62,10 @@ public final class Scorecard {
     return baseline;
   }
 
-  /** Logs both sets of metrics and the confusion matrix. The verb starts the first line. */
+  /**
+   * Logs the model's metrics, those of the constant baseline, and the confusion matrix.
+   * @param verb the start of the first log line, such as "Validated on"
+   */
   public void report(String verb, Consumer<String> log) {
     Map<String, Double> values = model.values();
     log.accept(verb + " " + model.rows() + " rows:" + format(values));

@@ -96,8 +96,8 @@ public final class NetTrainer {
     Map<String, Double> fitted = evaluate(net, training);
     double loss = Objects.requireNonNull(fitted.get("loss"));
     double unit = Math.pow(net.scaling.labelDeviation(), 2);
-    // Skips the loss limit when continuing an earlier model, whose scaling may not suit these
-    // labels.
+    // A very high loss means that training diverged, but only for a new model. A continued model
+    // keeps its old label scaling, under which the loss on new labels may rightly be high.
     if (!Double.isFinite(loss) || (start == null && loss > DIVERGED_LOSS * unit)) {
       throw diverged();
     }
@@ -155,7 +155,8 @@ public final class NetTrainer {
         if (!Double.isFinite(loss)) {
           throw diverged();
         }
-        // A short last batch takes a shorter step, so that all rows have the same weight.
+        // Passes the full batch size as the divisor even for a short last batch, so that its rows
+        // weigh no more than the others.
         optimizer.step(gradient, schedule.batchRows(), schedule.rateAt(step++));
         if (done < rows && step < schedule.steps() && reportIsOverdue()) {
           report(

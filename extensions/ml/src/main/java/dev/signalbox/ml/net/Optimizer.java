@@ -10,7 +10,10 @@ final class Optimizer {
     ADAMAX(0.02),
     NADAM(0.01),
     ADAGRAD(0.1),
-    /** Without its own penalties, FTRL-Proximal takes the same steps as Adagrad. */
+    /**
+     * Implemented as Adagrad, because FTRL-Proximal without its own penalty terms takes the same
+     * steps.
+     */
     FTRL(0.1),
     ADADELTA(1),
     RMSPROP(0.005),
@@ -30,7 +33,10 @@ final class Optimizer {
   private static final float ADADELTA_DECAY = 0.95f;
   private static final float ADAGRAD_START = 0.1f;
 
-  /** Keeps the averages of an unused weight out of the subnormal range, which is very slow. */
+  /**
+   * A minimum gradient. Without it, the moving averages of an unused weight's gradient would decay
+   * to subnormal floats, which are very slow to compute with.
+   */
   private static final float GRADIENT_FLOOR = 1e-15f;
 
   private final Net net;
@@ -43,7 +49,11 @@ final class Optimizer {
   private float firstCorrection;
   private float secondCorrection;
 
-  /** The penalty times half the squared weights is added to the mean loss. Biases are exempt. */
+  /**
+   * Creates an optimizer.
+   * @param penalty the L2 factor: it is multiplied by half the sum of the squared weights,
+   * excluding biases, and added to the mean loss
+   */
   Optimizer(Net net, Rule rule, double momentum, double penalty) {
     this.net = net;
     this.rule = rule;

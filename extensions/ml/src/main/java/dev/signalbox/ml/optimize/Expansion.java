@@ -39,7 +39,7 @@ final class Expansion {
 
   private IdentityHashMap<Call, Double> sums = new IdentityHashMap<>();
 
-  /** The formula that is being expanded. */
+  /** The linear formula that is being built: the coefficient of each variable, by its index. */
   private final Map<Integer, Double> coefficients = new TreeMap<>();
 
   private double constant;

@@ -19,7 +19,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** The values of the columns that a statement uses, by the names that it gives them. */
+/**
+ * The input rows of an optimization statement, in memory. Columns are looked up by name, as spelled
+ * in the statement.
+ */
 final class SelectedRows {
   private static final int SHOWN_CHARS_MAX = 40;
 

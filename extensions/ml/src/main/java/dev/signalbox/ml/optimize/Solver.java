@@ -25,7 +25,10 @@ final class Solver {
   /** Doubles hold every integer up to this. */
   private static final double INTEGER_MAX = 0x1p53;
 
-  /** A solver can stop slightly before its time limit. */
+  /**
+   * The fraction of the time limit after which an unfinished solve counts as timed out. It is below
+   * 1 because a solver can stop slightly early.
+   */
   private static final double TIME_LIMIT_SHARE = 0.9;
 
   @SuppressWarnings("ArrayRecordComponent") // equals is never called.
@@ -181,8 +184,9 @@ final class Solver {
   private ResultStatus run(MPSolver solver, MPSolverParameters parameters) throws SQLException {
     long startNanos = System.nanoTime();
     ResultStatus status;
-    // A solver that is still starting forgets an interruption, so the watcher repeats it. Closing
-    // the watcher waits for it, so it never sees a deleted solver.
+    // After a cancellation, the watcher thread interrupts the solver repeatedly, because a solver
+    // that is still starting ignores it. Closing the executor waits for that thread, so it never
+    // calls a native solver that has been freed.
     try (ScheduledExecutorService watcher =
         Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().name("solver-cancel").daemon().factory())) {

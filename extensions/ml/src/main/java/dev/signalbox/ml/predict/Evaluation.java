@@ -95,7 +95,8 @@ public final class Evaluation {
   private long writeMetrics(Destination destination, boolean returned)
       throws SQLException, IOException {
     Map<String, Double> values = new LinkedHashMap<>(scorecard.model().values());
-    // A table gets baseline columns only on request, because existing programs depend on its
+    // By default, the baseline's metrics are included only in rows that are returned to the user.
+    // An output table gets them only on request, because existing SQL programs depend on its set of
     // columns.
     if (attributes.has(BASELINE) ? attributes.bool(BASELINE) : returned) {
       scorecard.baseline().values().forEach((name, value) -> values.put("baseline_" + name, value));

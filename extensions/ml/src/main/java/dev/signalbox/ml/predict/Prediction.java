@@ -109,7 +109,8 @@ public final class Prediction {
 
   private void compute(ComputedColumns.Selected selected, RowWriter rows)
       throws SQLException, IOException {
-    // Columns that are only copied stay in the database.
+    // Fetches only the model's feature columns. The other selected columns are copied to the result
+    // without being read here.
     List<String> features = new ArrayList<>();
     for (String feature : model.features().columns()) {
       int position = ColumnNames.require(selected.columns(), feature, "which the model needs");

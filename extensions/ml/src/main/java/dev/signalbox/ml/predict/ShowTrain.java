@@ -31,7 +31,8 @@ public final class ShowTrain {
       table.addMetrics(versions);
       table.addStatement();
     } else {
-      // SQLFlow's two columns come first.
+      // For compatibility, starts with the two columns that SQLFlow's SHOW TRAIN returns: Model and
+      // Train Statement.
       versions = List.of(Models.version(context, statement.model()));
       table.add("Model", "VARCHAR", _ -> text(statement.model().text()));
       table.addStatement();

@@ -41,7 +41,10 @@ public final class Batches {
     return rows.columns();
   }
 
-  /** Makes later batches smaller, for a reader that expands each row. */
+  /**
+   * Lowers the row limit of later batches. This bounds the memory of a caller that turns each row
+   * into many values.
+   */
   public void limitRows(int limit) {
     rowsMax = Math.clamp(limit, 1, rowsMax);
   }

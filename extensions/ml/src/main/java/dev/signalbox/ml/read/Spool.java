@@ -153,7 +153,8 @@ public final class Spool implements AutoCloseable {
   private MemorySegment offHeap(MemorySegment numbers) {
     long bytes = numbers.byteSize();
     if (free.byteSize() < bytes) {
-      // Large blocks go back to the operating system when they are freed.
+      // Allocates a large block and slices it, because the native allocator returns large blocks to
+      // the operating system when they are freed.
       free = arena.allocate(ValueLayout.JAVA_FLOAT, Math.max(BLOCK_FLOATS, bytes / Float.BYTES));
     }
     MemorySegment segment = free.asSlice(0, bytes).copyFrom(numbers);

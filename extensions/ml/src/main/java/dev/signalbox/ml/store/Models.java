@@ -111,8 +111,8 @@ public final class Models {
   }
 
   /**
-   * Loads the previous versions. Damage only discards them, because retraining is how users repair
-   * a model.
+   * Loads the record of the model's earlier versions. If their table is damaged, they are dropped
+   * with a warning instead of an error, because retraining is how users repair a model.
    */
   private static Parts previous(ExtendedSql.Context context, Name name, StagingTable staging)
       throws SQLException, IOException {
@@ -122,7 +122,8 @@ public final class Models {
     try {
       return new ModelStore(context).load(name, staging.target(), List.of(VERSION));
     } catch (ExtendedException e) {
-      // An old snapshot of PostgreSQL sees an empty table after another writer's TRUNCATE.
+      // The table may only look damaged: in PostgreSQL, a transaction with an old snapshot sees it
+      // empty after another writer's TRUNCATE. Fail rather than drop intact versions.
       if (context.store().dialect() == Dialect.POSTGRES
           && context.store().connection().getTransactionIsolation()
               > java.sql.Connection.TRANSACTION_READ_COMMITTED) {
@@ -232,7 +233,10 @@ public final class Models {
     }
   }
 
-  /** A model from before there were versions is version 1. */
+  /**
+   * Reads a stored model's version number. Models saved before versioning was introduced have none,
+   * and count as version 1.
+   */
   private static int number(JsonNode header) {
     return header.path(VERSION).asInt(1);
   }

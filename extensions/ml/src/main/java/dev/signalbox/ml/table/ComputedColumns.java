@@ -161,7 +161,8 @@ public final class ComputedColumns {
       case DUCKDB, POSTGRES ->
           session.executeWith(
               create + " as select row_number() over () as " + ROW + ", q.* from (", select, ") q");
-      // A subquery would lose its ORDER BY.
+      // MySQL ignores ORDER BY in a subquery, so its rows are numbered by auto_increment instead of
+      // by an outer query.
       case MYSQL ->
           session.executeWith(
               create + " (" + ROW + " bigint auto_increment primary key) as ", select, "");
@@ -169,7 +170,10 @@ public final class ComputedColumns {
     }
   }
 
-  /** SQLite's CREATE TABLE AS turns declared types such as DATE into NUM. A view keeps them. */
+  /**
+   * Stores the query's rows in a temporary SQLite table. The column types are read from a view,
+   * because CREATE TABLE AS would turn declared types such as DATE into NUM.
+   */
   private void materializeInSqlite(String create, String select) throws SQLException {
     TableName view = selected.sibling("_signalbox_query");
     // After a failure, the rollback removes the view.
@@ -189,7 +193,8 @@ public final class ComputedColumns {
     List<String> types = session.strings("select type from pragma_table_info(?, ?)", arguments);
     List<String> definitions = new ArrayList<>();
     for (int i = 0; i < names.size(); i++) {
-      // Outside a STRICT table, ANY would convert text to numbers.
+      // Omits the type ANY: the new table is not STRICT, so SQLite would convert text in such a
+      // column to numbers.
       String type = types.get(i).equalsIgnoreCase("any") ? "" : types.get(i);
       if (wanted.test(names.get(i))) {
         String safe = PLAIN_TYPE.matcher(type).matches() ? type : session.quote(type);

@@ -58,8 +58,9 @@ final class ReplacementGuard {
   }
 
   /**
-   * Whether the table could be a result from release 0.3 or earlier, which added no marker comment
-   * and wrote only through the program's own built-in driver.
+   * Whether the target could be a result table from Signalbox 0.3 or earlier, which added no marker
+   * comment. Those releases wrote results only to the queried database, and only with a built-in
+   * driver.
    */
   private boolean mayBeUnmarkedResult() {
     return session.product() != Product.OTHER
@@ -82,18 +83,20 @@ final class ReplacementGuard {
   }
 
   /**
-   * Rejects replacing a user's table, and adds the comment that identifies the new table as a
-   * result.
-   * @param training the statement that trained the model; empty if it does not matter
+   * Throws if the target is a user's own table. Otherwise adds the table comment that marks the
+   * staging table as a replaceable result. Does neither with OVERWRITE.
+   * @param training the TRAIN statement whose source tables must not be mistaken for old results;
+   * may be empty
    */
   void admit(TableName staging, String training) throws SQLException {
     if (context.statement().overwrite()) {
-      return; // Not tagged as a result, so later statements still protect the table.
+      return; // OVERWRITE adds no result marker, so the next replacement is checked again.
     }
     if (!catalog.columns(target).isEmpty() && !isMarked()) {
       adopt(staging, training);
       if (session.product() == Product.POSTGRES) {
-        // PostgreSQL keeps the table if its columns stay the same.
+        // Marks the target too: if the columns are unchanged, on PostgreSQL it is refilled instead
+        // of being swapped with the staging table.
         catalog.addComment(target, mark(target));
       }
     }
@@ -167,7 +170,8 @@ final class ReplacementGuard {
   }
 
   private boolean looksComputed(TargetColumn old, TargetColumn result) throws SQLException {
-    // SQLFlow itself gave a prediction the type of the label.
+    // A model in SQLFlow's schema suggests that SQLFlow wrote the old table. It gave the prediction
+    // column the label's type, so the types need not match in that case.
     boolean ofSqlFlow =
         context.statement() instanceof ExtendedStatement.Predict predict
             && predict.model().text().startsWith(Catalog.MODEL_SCHEMA + ".");
@@ -212,7 +216,7 @@ final class ReplacementGuard {
           catalog.resolveForReading(
               name, parts.subList(Math.max(0, parts.size() - catalog.partsMax()), parts.size()));
     } catch (ExtendedException e) {
-      return List.of(); // Without a default schema, the name can only be a function.
+      return List.of(); // With no default schema, this name is a function, not a table.
     }
     boolean searches =
         parts.size() == 1

@@ -26,7 +26,8 @@ public record StagingTable(Session session, TableName name, TableName target, bo
       }
     }
     List<String> items = Tables.definitions(session, columns);
-    // MySQL can require a key. Elsewhere, its index would keep the staging table's name.
+    // Only MySQL gets a primary key, because it can be configured to require one. In other
+    // databases, the key's index would still be named after the staging table after the rename.
     if (keyColumns > 0 && session.product() == Product.MYSQL) {
       List<String> key = columns.stream().limit(keyColumns).map(TableColumn::name).toList();
       items.add("primary key (" + session.quote(key, ", ") + ")");
@@ -47,7 +48,8 @@ public record StagingTable(Session session, TableName name, TableName target, bo
   }
 
   void create(List<String> items) throws SQLException {
-    // SQLite cannot add a comment later.
+    // SQLite cannot comment on an existing table, so the comment that marks a result table goes
+    // into CREATE TABLE.
     String comment =
         (marked && session.product() == Product.SQLITE)
             ? "/* " + ReplacementGuard.mark(target) + " */ "

@@ -48,8 +48,8 @@ public final class Tables {
   }
 
   /**
-   * Protects the tables that the TRAIN statement read: they hold true labels, even if they look
-   * like predictions.
+   * Prevents the input tables of this TRAIN statement from being mistaken for old predictions and
+   * replaced. Their columns may look the same, but they hold the true labels.
    */
   public void protectSourcesOf(String trainStatement) {
     training = trainStatement;

@@ -33,8 +33,8 @@ final class ColumnParameters {
   private final Consumer<String> log;
 
   /**
-   * For each position, whether a COLUMN clause made its column differ from the query's column
-   * order.
+   * For each feature position, whether the statement's COLUMN clause put a different column there
+   * than the query's column order would.
    */
   private final List<Boolean> moved = new ArrayList<>();
 
@@ -56,9 +56,9 @@ final class ColumnParameters {
   }
 
   /**
-   * The value of {@code monotone_constraints}.
-   *
-   * @param target a constraint by name refers to the probability of its positive class
+   * Builds XGBoost's {@code monotone_constraints} parameter.
+   * @param target supplies the positive class; a constraint that names a column applies to that
+   * class's probability
    * @param multiclass whether each class has its own trees, so that no probability is monotone
    */
   String monotone(Target target, boolean multiclass) {
@@ -129,8 +129,8 @@ final class ColumnParameters {
       }
       groups.add(group);
     }
-    // A position beyond the number of columns can only refer to an encoded feature, so it is
-    // unambiguous.
+    // Rejects positions that could mean either a query column or an encoded feature. If one exceeds
+    // the number of columns, they can only mean features.
     if (numbered <= features.columns().size() && !arePlainColumns(numbered)) {
       throw unclearPositions(INTERACTION, "[[age, income]]");
     }
@@ -154,7 +154,10 @@ final class ColumnParameters {
     return weights;
   }
 
-  /** Whether the first features are one column each, so that their positions are unambiguous. */
+  /**
+   * Whether each of the first {@code count} features is an input column as it is, so that a
+   * position means the same for columns and features.
+   */
   private boolean arePlainColumns(int count) {
     return count <= names.size() && names.subList(0, count).equals(sources.subList(0, count));
   }

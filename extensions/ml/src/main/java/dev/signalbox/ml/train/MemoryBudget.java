@@ -49,7 +49,8 @@ record MemoryBudget(
         size.matches()
             ? Long.parseLong(size.group(1)) * (size.group(2).equals("B") ? 1 : MEBIBYTE)
             : 1024 * MEBIBYTE;
-    // The serial collector's old generation is two thirds of the heap.
+    // Data may use 60% of the heap, so that it fits into the serial collector's old generation,
+    // which is two thirds of the heap.
     return new MemoryBudget(
         limit,
         Runtime.getRuntime().maxMemory() * 6 / 10,

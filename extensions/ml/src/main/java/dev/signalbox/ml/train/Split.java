@@ -25,7 +25,10 @@ final class Split {
   private final Attributes attributes;
   private final @Nullable RowProperty time;
 
-  /** A random multiplier for each feature, from its name. */
+  /**
+   * Each feature's multiplier in the hash of a row. It is derived from the feature's name, so the
+   * hash does not depend on column order.
+   */
   private final long[] multipliers;
 
   /** For each row, a hash of its values or the bits of its time. */
@@ -79,7 +82,8 @@ final class Split {
   }
 
   /**
-   * Whether the stored model learns from the held-out rows too. A forecast needs the latest rows.
+   * Whether the model is trained again on all rows after validation. That is the default for small
+   * data, and for a split by time, which holds out the latest rows: a forecast needs those.
    */
   boolean refits() {
     return refits(attributes, count);

@@ -38,9 +38,8 @@ interface Trainer {
 
   /**
    * Trains a model, and may close the training rows.
-   *
-   * @param validated an earlier result of this plan to repeat on more rows, without logging
-   *     progress
+   * @param validated when retraining on all rows after validation, the result of the first
+   * training; progress is then not logged. Otherwise null.
    */
   Result train(
       Plan plan, EncodedRows training, @Nullable EncodedRows validation, @Nullable Result validated)

@@ -40,7 +40,10 @@ public final class Training implements AutoCloseable {
   private static final String VALIDATION = "validation.select";
   private static final String WEIGHT = "model.weight_column";
 
-  /** With fewer rows, the metrics of a split are mostly noise. */
+  /**
+   * The minimum number of rows for a default validation split. With fewer, the validation metrics
+   * are mostly noise.
+   */
   private static final int SPLIT_ROWS_MIN = 50;
 
   private final Train statement;
@@ -144,7 +147,9 @@ public final class Training implements AutoCloseable {
   }
 
   /**
-   * Returns null if no rows are held out. The default split is skipped if it would mislead or fail.
+   * Creates the split into training and validation rows, or returns null for none. Unless the
+   * statement requests a split, it is skipped for too few rows, too little memory, or when
+   * continuing an earlier model.
    */
   private @Nullable Split split(Examples training, @Nullable Model earlier) {
     if (Split.isOff(attributes)) {
@@ -301,7 +306,8 @@ public final class Training implements AutoCloseable {
       if (e instanceof ReadOnlyException || context.cancellation().cancelled()) {
         throw e;
       }
-      // The database's error position is relative to the validation query, not to the statement.
+      // Points the error at the validation.select attribute, because the database's error position
+      // is relative to that query, not to the user's statement.
       throw new ExtendedException(
           ErrorCode.MODEL_INVALID_ROWS,
           "validation.select failed: " + context.database().failure(e, sql).message(),
@@ -331,7 +337,8 @@ public final class Training implements AutoCloseable {
     spools.add(rows);
     for (Batch batch = batches.next(); batch != null; batch = batches.next()) {
       rows.add(batch);
-      // Assumes one feature per column, so an oversized result fails before it is fully read.
+      // Checks memory after each batch, so that an oversized result fails early. The estimate is
+      // one feature for each column except the label.
       checkMemory(batches.columns().size() - 1, 1, "the first %,d rows of %,d columns");
     }
     if (rows.rows() == 0) {

@@ -178,7 +178,7 @@ final class TreeTrainer implements Trainer {
     attributes.texts("eval_metric").forEach(metric -> booster.set("eval_metric", metric));
     int processors = Runtime.getRuntime().availableProcessors();
     int asked = attributes.integer("nthread", attributes.integer("n_jobs", 0));
-    // With more threads, gblinear's result depends on their timing.
+    // gblinear gets one thread, because its result would otherwise depend on thread timing.
     int threads = estimator == Estimator.GBLINEAR ? 1 : asked > 0 ? asked : processors;
     booster.set("nthread", Integer.toString(Math.min(threads, processors)));
   }

@@ -18,7 +18,10 @@ import ml.dmlc.xgboost4j.java.XGBoostJNI;
 public final class NativeLibrary {
   private NativeLibrary() {}
 
-  /** Starts loading, which takes a few tenths of a second. The first use reports a failure. */
+  /**
+   * Loads the library in the background, which takes a few tenths of a second. A failure is ignored
+   * here, and reported when the library is first used.
+   */
   public static CompletableFuture<Void> preload() {
     return CompletableFuture.runAsync(
             NativeLibrary::load, task -> Thread.ofPlatform().name("xgboost-load").start(task))

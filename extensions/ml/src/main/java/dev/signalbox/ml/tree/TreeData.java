@@ -48,7 +48,10 @@ public final class TreeData implements AutoCloseable {
     }
   }
 
-  /** XGBoost4J offers only the single-threaded form of this C function. */
+  /**
+   * Copies the features into an XGBoost matrix on all processors. Calls the C function directly,
+   * because XGBoost4J wraps only its single-threaded variant.
+   */
   // A downcall is restricted; the launcher enables native access.
   @SuppressWarnings("restricted")
   private static long copyInParallel(MemorySegment features, long rows, long columns) {

@@ -37,7 +37,10 @@ class NetTest {
 
   private final List<String> log = new ArrayList<>();
 
-  /** The two features have very different scales. */
+  /**
+   * Generates random rows with two features of very different magnitudes, so that training must
+   * standardize them.
+   */
   private static Rows rows(int count, DoubleBinaryOperator label) {
     SplittableRandom random = new SplittableRandom(7);
     float[] values = new float[2 * count];
@@ -96,7 +99,8 @@ class NetTest {
     Net net =
         Net.random(
             Scaling.fit(rows, outputs == 1), List.of(7, 6), outputs, new SplittableRandom(3));
-    // With biases of 0, a unit without active inputs would be exactly at the kink of ReLU.
+    // Sets nonzero biases. Otherwise a unit without active inputs would be exactly at 0, where ReLU
+    // has no derivative and the numerical gradient check below would fail.
     Arrays.stream(net.weights).forEach(layer -> Arrays.fill(layer[layer.length - 1], 0.3f));
     float[][][] gradient = net.zeros();
     loss(net, rows, dropout, gradient);

@@ -339,7 +339,8 @@ abstract class ModelTablesContract {
             "TO MINIMIZE sum(v) WITH variables=\"v(x)\", var_type=\"NonNegativeReals\" INTO %s");
     for (String clause : clauses) {
       String statement = "select * from points " + clause;
-      // Renaming invalidates the comment that marks the table as a result.
+      // Imitates a result table of an old release, which has no marker comment. The marker includes
+      // a hash of the table's name, so renaming invalidates it.
       sql.run(statement.formatted("fresh"), "alter table fresh rename to unmarked");
       List<String> before = sql.rows("select * from unmarked");
       assertThat(sql.result(statement.formatted("unmarked")).stderr()).contains("earlier release");

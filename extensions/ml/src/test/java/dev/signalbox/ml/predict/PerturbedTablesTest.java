@@ -114,7 +114,8 @@ class PerturbedTablesTest {
     SqlChild.Result trained = sql.ask(train);
     String error = trained.ends().getLast().error();
     if (seed % 2 == 1) {
-      // Requires a warning or error, not the routine log line that describes each feature.
+      // The anomalous value must cause a warning or error that names its column. The routine log
+      // line about each feature does not match this text.
       assertThat(trained.stderr() + error)
           .as(description)
           .containsIgnoringCase("column \"" + odd.getFirst() + "\"");

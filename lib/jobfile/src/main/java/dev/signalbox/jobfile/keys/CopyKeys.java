@@ -63,7 +63,10 @@ public final class CopyKeys {
 
   private CopyKeys() {}
 
-  /** Replaces references with placeholders, so that the path can be validated. */
+  /**
+   * Replaces each {@code ${...}} reference with a placeholder, so that the rest of the path can be
+   * validated. A trailing reference may supply the extension, so ".csv" is appended to it.
+   */
   static String withoutReferences(String path) {
     return path.replaceFirst("}$", "}.csv").replaceAll("\\$\\{[^}]*}", "x");
   }

@@ -29,7 +29,9 @@ import java.util.Optional;
 
 /** The top-level keys of a job file. */
 public final class JobKeys {
-  /** The part of a job file that a run has: no schedule and no alerts. */
+  /**
+   * The job settings that are stored with a run. The schedule and the alerts are not among them.
+   */
   public record Job(JobSpec spec, int priority) {
     String namespace() {
       return FullName.namespace(spec.name());

@@ -18,7 +18,10 @@ public final class KeyTable<R> {
   private final String name;
   private final List<Key<R, ?>> keys = new ArrayList<>();
 
-  /** Computed on first use, when all aliases are declared. */
+  /**
+   * Caches {@link #names()}. Computed lazily, because keys and aliases are added after
+   * construction.
+   */
   private volatile @Nullable List<String> names;
 
   /** The name identifies the table in the schema and the reference page. */

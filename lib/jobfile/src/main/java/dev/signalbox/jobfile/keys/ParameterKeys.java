@@ -97,7 +97,8 @@ public final class ParameterKeys {
     List<YamlNode.Entry> plain = new ArrayList<>();
     for (YamlNode.Entry entry : params.entries()) {
       String name = entry.key().text();
-      // An invalid name is reported with the plain parameters.
+      // Sets aside simple "name: value" entries for job.variables below. Entries with an invalid
+      // name go there too, because that method reports the error.
       if (!(entry.value() instanceof YamlNode.Mapping) || !Bounds.isVariable(name)) {
         plain.add(entry);
         continue;
@@ -189,7 +190,10 @@ public final class ParameterKeys {
         : "";
   }
 
-  /** Tasks always see a boolean as {@code true} or {@code false}. */
+  /**
+   * Normalizes a boolean parameter's value, such as {@code yes}, so that tasks always receive
+   * {@code true} or {@code false}. Other values are unchanged.
+   */
   private static String canonical(Parameter.Type type, String value) {
     return type == Parameter.Type.BOOLEAN
         ? Fields.parseBoolean(value).map(String::valueOf).orElse(value)

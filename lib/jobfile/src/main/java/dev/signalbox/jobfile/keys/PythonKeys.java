@@ -209,7 +209,10 @@ public final class PythonKeys {
     return written;
   }
 
-  /** Converts YAML nulls to text, because Python arguments may be null and variables may not. */
+  /**
+   * Marks all scalar values as quoted, so that a YAML null reads as text. Python arguments may be
+   * null, but the reader for maps of variables rejects nulls.
+   */
   static YamlNode withNullsAsText(YamlNode.Mapping params) {
     return new YamlNode.Mapping(
         params.place(),

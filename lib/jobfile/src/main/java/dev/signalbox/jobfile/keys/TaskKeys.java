@@ -423,8 +423,8 @@ public static final Key<TaskSpec, Map<String, String>> ENV =
       Stream.<Key<TaskSpec, ?>>concat(Stream.of(COMMAND, SCRIPT, PYTHON, DBT, SQL, LOAD, FAKE, JOB, WAIT_FOR), EXTENSIONS.stream().map(ExtensionKeys::action)).toList();
 
   /**
-   * The keys allowed in a hook. Its place in the task graph is fixed, so it has no {@code needs} or
-   * loop keys.
+   * The keys allowed in a hook, a task that runs before or after the job's other tasks. Its place
+   * in the task graph is fixed, so it has no {@code needs} or loop keys.
    */
   public static final KeyTable<TaskSpec> HOOK =
       TABLE.subset(

@@ -131,13 +131,17 @@ private final String action;
                     || task.node("separate")
                         .filter(node -> node.text().matches("(?i)true|yes|y|on"))
                         .isPresent())
-        // A wait without a target is treated as FILE, whose parser reports the error.
+        // A "wait-for" that names nothing to wait for is classified as FILE, whose parser then
+        // reports the error.
         .filter(
             kind -> kind.target().isEmpty() || kind == FILE || WaitForKeys.has(task, kind.target()))
         .findFirst();
   }
 
-  /** The kind of a parsed task. A wait for a query is stored as SQL that repeats. */
+  /**
+   * Returns the kind of a parsed action. It is never {@link #QUERY}, because {@code wait-for: sql}
+   * is stored as a repeating SQL task.
+   */
   public static TaskKind of(Action action) {
     return switch (action) {
       case Action.Command _, Action.Sync _, Action.Loop _ -> COMMAND;

@@ -38,7 +38,7 @@ public record Type<T>(
     T empty,
     BiFunction<Fields, String, Optional<T>> parser,
     Function<T, Object> writer) {
-  /** Unquoted YAML such as {@code 8080} is read as text. */
+  /** Text that may be written as any YAML scalar: an unquoted {@code 8080} is read as "8080". */
   static final Type<Object> SCALAR = json("text", List.of("string", "number", "boolean"));
 
   static final Type<Object> VALUE =
@@ -208,7 +208,10 @@ public record Type<T>(
     return value.toString().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
-  /** Not a BigDecimal: initializing that class would add 20 ms to every start of the CLI. */
+  /**
+   * Returns a whole number as a Long, so that it prints without ".0". Avoids BigDecimal, whose
+   * initialization would add 20 ms to every start of the CLI.
+   */
   private static Number plain(double bound) {
     if (bound == Math.rint(bound)) {
       return (long) bound;

@@ -52,7 +52,10 @@ record AirflowTimes(CronRule rule, ZoneRules zone) {
         .map(Optional::orElseThrow);
   }
 
-  /** For a rule that matches every hour, the interval ignores clock changes. */
+  /**
+   * Returns the cron time after {@code last}. For a rule that matches every hour, the local time
+   * difference is added as elapsed time, regardless of clock changes.
+   */
   private Optional<Instant> next(Instant last) {
     LocalDateTime wall = LocalDateTime.ofInstant(last, zone.getOffset(last));
     return rule.after(wall)

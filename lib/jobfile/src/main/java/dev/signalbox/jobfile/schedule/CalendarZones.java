@@ -71,7 +71,8 @@ final class CalendarZones {
       return resolved
           .computeIfAbsent(zone, this::resolve)
           .map(toLocal -> toLocal.apply(utc))
-          // 99991231T235959Z is a common way to say "never", and may pass the last four-digit year.
+          // Calendars write "never" as 99991231T235959Z. Keep it in UTC if conversion would move it
+          // into the year 10000, which the format cannot hold.
           .map(local -> TIME.format(local.getYear() > 9_999 ? utc : local));
     } catch (DateTimeException e) {
       return Optional.empty();
@@ -113,8 +114,8 @@ final class CalendarZones {
   private Stream<LocalDate> days(CalendarComponent change, LocalDate start) {
     Stream.Builder<LocalDate> days = Stream.<LocalDate>builder().add(start);
     for (String text : change.values("RRULE")) {
-      // A UTC UNTIL can fall on the day before its transition. Adding a day is safe, as transitions
-      // are yearly.
+      // The rule's end (UNTIL) is in UTC, so its date may be one day before the local date of the
+      // last clock change. Adding a day includes that change and no other, as they are yearly.
       new DayRule(text, start, until -> HolidayFile.date(until).plusDays(1))
           .dates(ruleParts)
           .forEach(

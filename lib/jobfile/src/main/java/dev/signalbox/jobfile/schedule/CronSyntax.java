@@ -85,10 +85,12 @@ public final class CronSyntax {
   }
 
   /**
-   * Rewrites a rule of robfig/cron, supercronic or Airflow. For them a day field with a step is
-   * restricted, so that either day field may match. For cron both must match.
-   *
-   * @param stepOfOneRestricts true for supercronic; the others read a star with step 1 as a star
+   * Rewrites a rule of robfig/cron, supercronic or Airflow so that it selects the same days in
+   * standard cron. When the day of month or the weekday is a star with a step, those tools run if
+   * either field matches, but cron requires both. Such a star is therefore replaced with an
+   * explicit range.
+   * @param stepOfOneRestricts true for supercronic; the others treat a star with step 1 as a plain
+   * star
    */
   public static String withEitherDay(String rule, boolean stepOfOneRestricts) {
     List<String> fields = new ArrayList<>(fields(rule));

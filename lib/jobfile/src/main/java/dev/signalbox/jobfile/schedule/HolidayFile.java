@@ -102,8 +102,8 @@ public final class HolidayFile {
   }
 
   /**
-   * The last year covered. Holidays listed year by year, such as Easter, limit it even if other
-   * rules are endless.
+   * The last year for which the file has all holidays. Even if some recur forever, coverage ends
+   * with the last date of those that are listed year by year, such as Easter.
    */
   private int lastCoveredYear() {
     return !endless
@@ -158,11 +158,13 @@ public final class HolidayFile {
     boolean listsDates = original && event.all("RRULE").isEmpty();
     List<String> summary = event.values("SUMMARY");
     for (LocalDate day : starts) {
-      // Many publishers give a one-day event the same start and end.
+      // An event lasts at least one day, because many calendar publishers give a one-day event the
+      // same start and end date.
       long end = day.toEpochDay() + Math.max(1, length);
       days.set((int) Math.clamp(day.toEpochDay(), 0, DAYS_MAX), (int) Math.clamp(end, 0, DAYS_MAX));
       firstYear = Math.min(firstYear, day.getYear());
-      // A calendar often ends with the next New Year's Day, which must not extend its coverage.
+      // Subtracts a week, because a calendar often ends with the next New Year's Day. That year
+      // must not count as covered by the file.
       lastYear = Math.max(lastYear, day.minusWeeks(1).getYear());
       if (listsDates) {
         listed.computeIfAbsent(summary, _ -> new IntSummaryStatistics()).accept(day.getYear());
@@ -215,8 +217,9 @@ public final class HolidayFile {
   }
 
   /**
-   * Converts a UTC time that starts or ends a day in the zone. Other values stay as written,
-   * because many publishers append {@code T000000Z} or {@code T235959Z} to a local date.
+   * Converts a UTC time to the zone's local time, but only if the result is the start or end of a
+   * day. Other values stay as written, because many publishers append {@code T000000Z} or {@code
+   * T235959Z} to a date that is already local.
    */
   private String local(String text, String zone) {
     return zones
@@ -249,7 +252,10 @@ public final class HolidayFile {
         .map(text -> midnight(local(text.strip(), zone)));
   }
 
-  /** Outlook writes all-day events as times from midnight to midnight. */
+  /**
+   * Parses a date, or a timestamp at midnight, which is how Outlook writes all-day events. Rejects
+   * any other time of day.
+   */
   private static LocalDate midnight(String text) {
     LocalDate day = date(text);
     if (text.contains("T") && !text.contains("T000000")) {

@@ -33,7 +33,10 @@ import java.util.stream.Stream;
 
 /** Computes a schedule's times (ticks). */
 public final class ScheduleTimes {
-  /** To save memory, computing stops at this look-ahead once two scheduled times are found. */
+  /**
+   * How far ahead scheduled times are computed. To save memory, the search continues beyond this
+   * only until it has {@link #COUNT_MIN} of them.
+   */
   private static final long SOON_MS = 60_000;
 
   private static final int COUNT_MIN = 2;
@@ -102,7 +105,8 @@ public final class ScheduleTimes {
 
   /** Finds more periods that no run's data window covers, continuing after {@code known}. */
   public DatasetRequest.RecordOffTimes offTimes(OffTimes known, int version) {
-    // Ignores the schedule's start and end dates: times outside them do not count as gaps.
+    // Finds where to resume: the last scheduled time whose data window ends by known.knownMs(). The
+    // schedule's start and end dates are ignored, so that times outside them do not count as gaps.
     Tick sample = tick(Instant.ofEpochMilli(known.knownMs()));
     Instant time = Instant.ofEpochMilli(known.knownMs() + sample.timeMs() - sample.toMs());
     Optional<Tick> last = before(time.plusMillis(1)).map(this::tick);
@@ -124,7 +128,8 @@ public final class ScheduleTimes {
       DataWindow.of(tick(tick.fromMs(), untilMs, tick.fromMs())).ifPresent(spans::add);
       untilMs = Math.max(untilMs, tick.toMs());
     }
-    // If the windows do not advance, there are no further gaps to find.
+    // If the search made no progress, there are no more gaps, so report the whole look-ahead range
+    // as searched.
     long reachedMs = untilMs > known.knownMs() ? untilMs : known.wantedMs() + SEARCH_AHEAD_MS;
     return new DatasetRequest.RecordOffTimes(
         known.name(), version, known.knownMs(), reachedMs, spans);
@@ -230,8 +235,9 @@ public final class ScheduleTimes {
   }
 
   /**
-   * Treats an arbitrary time as a scheduled one. If data windows span consecutive scheduled times,
-   * it gets the window that contains it.
+   * Creates a tick (a scheduled time with its data window) for a time that need not be on the
+   * schedule. If the job's windows reach from one scheduled time to the next, the tick gets the
+   * window that contains {@code timeMs}.
    */
   public Tick at(long timeMs) {
     Tick named = tick(Instant.ofEpochMilli(timeMs));

@@ -31,7 +31,10 @@ final class CheckTasks {
   private static final Pattern READS_ITEM =
       Pattern.compile("(?i)getvariable\\(\\s*'each['.]|\\$\\{each[.}]");
 
-  /** A loop's checks run even if some items were skipped. */
+  /**
+   * When to run the data checks of a {@code for-each} task: if no item failed and at least one
+   * succeeded. Skipped items therefore do not prevent the checks.
+   */
   private static final Trigger AFTER_ITEMS =
       new Trigger(List.of(TriggerRule.NONE_FAILED, TriggerRule.ANY_SUCCEEDED), "");
 
@@ -66,7 +69,8 @@ final class CheckTasks {
             .withTimeoutMs(task.timeoutMs())
             .with(TaskOption.POOL, task.get(TaskOption.POOL))
             .with(TaskOption.DATASETS, new DatasetUse(List.of(), withheld));
-    // The data source may take its login from the environment.
+    // The checks of a database task reuse its environment, working directory and limits, because
+    // the database credentials may come from that environment.
     boolean sameLogin = task.action() instanceof Action.Database && task.fanOut().isNone();
     byTask.put(
         task.name(),

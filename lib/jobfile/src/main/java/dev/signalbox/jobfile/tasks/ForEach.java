@@ -78,8 +78,9 @@ final class ForEach {
     if (itemBytes > Bounds.SPEC_BYTES_MAX) {
       tooLarge(node.place());
     }
-    // If expanded here, each copy of a job or wait-for task would look like a separate dataset
-    // producer: it has no environment variable that links it to its loop.
+    // A "job" or "wait-for" task that produces a dataset is expanded at run time instead. Copies
+    // made here have no environment variable that links them to their loop, so each would count as
+    // a separate producer of the dataset.
     boolean producesAsOne =
         TaskKeys.PRODUCES.isIn(fields)
             && (TaskKeys.JOB.isIn(fields) || TaskKeys.WAIT_FOR.isIn(fields));
@@ -155,8 +156,9 @@ final class ForEach {
   }
 
   /**
-   * Defers expansion to run time for loops that are referenced as a whole, or whose tasks need
-   * their item.
+   * Converts the literal {@code for-each} lists that cannot be expanded at parse time into run-time
+   * loops. Examples are loops that another task refers to as a whole, and those that save state or
+   * use their item in an expression.
    */
   private List<TaskSpec> defer(List<TaskSpec> tasks) {
     Set<String> whole = new HashSet<>();
@@ -175,8 +177,9 @@ final class ForEach {
             .ifPresent(loop -> (namesItem(each, loop) ? byItem : whole).add(loop));
       }
     }
-    // Expand a loop of nested jobs at run time if its copies would be named by position, because
-    // values saved between runs must follow the item.
+    // If an item is not valid in a task name, parse-time copies are named by list index. State that
+    // a nested job saves between runs would then follow the index instead of the item, so such
+    // loops are expanded at run time.
     tasks.stream()
         .filter(
             task ->

@@ -78,7 +78,8 @@ final class GraphCheck {
   void checkOutputs(List<TaskSpec> expanded) {
     Map<String, TaskSpec> tasks = new TreeMap<>();
     expanded.forEach(task -> tasks.put(task.name(), task));
-    // The tasks of one for-each share a position, and each mistake is reported once.
+    // All copies of a for-each task have the same position in the job file. This set prevents
+    // reporting one mistake for each copy.
     Set<Reference> reported = new HashSet<>();
     for (TaskSpec task : expanded) {
       for (String name : References.of(task)) {

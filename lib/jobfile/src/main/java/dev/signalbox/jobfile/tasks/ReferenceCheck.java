@@ -173,7 +173,8 @@ record ReferenceCheck(TaskSpec task, List<Parameter> declared) {
           case LIST -> "[1]";
           case OBJECT -> "{}";
         };
-    // A filter's result for a list depends on the items, so check only the first filter.
+    // Evaluates only the reference's first filter. The input type of later filters may depend on a
+    // list's real items, which the sample value does not have.
     Expression first =
         new Expression(reference.path(), null, reference.filters().stream().limit(1).toList());
     try {

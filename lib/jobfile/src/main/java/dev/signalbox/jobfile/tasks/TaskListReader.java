@@ -90,9 +90,11 @@ public final class TaskListReader {
 
   private List<TaskSpec> single(String name, boolean mayBeEmpty) {
     if (TaskKind.of(job).isPresent()) {
-      // A missing name is already reported. The task's own problems are still of interest.
+      // The job's missing name has already been reported. Use a placeholder, so that the task is
+      // still validated.
       String task = name.isEmpty() ? "unnamed" : name;
-      // The task has the job's name, so renaming the job renames it too.
+      // A job's single top-level task is named after the job, so it also gets the job's
+      // "renamed-from" setting.
       TaskSpec own = readWithChecks(task, job.only(JobKeys.SINGLE_TASK.names()));
       return checks.addTo(
           List.of(own.with(TaskOption.RENAMED_FROM, JobKeys.RENAMED_FROM.get(job))));

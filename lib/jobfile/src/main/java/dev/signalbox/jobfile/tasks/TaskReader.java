@@ -143,8 +143,9 @@ final class TaskReader {
   }
 
   /**
-   * Links an expanded task to its {@code for-each} loop. An exported definition records the link in
-   * an environment variable for programs, and in {@code item-of} for other tasks.
+   * Restores the link between an already expanded task and its {@code for-each} loop, when reading
+   * a run's exported job definition. Tasks that run a program record that link in an environment
+   * variable, and others in {@code item-of}.
    */
   private static TaskSpec inLoop(TaskSpec task, Fields fields) {
     String loop = TaskKeys.ITEM_OF.get(fields);
@@ -168,7 +169,10 @@ final class TaskReader {
     }
   }
 
-  /** Checks the keys that decide how a task ends. A teardown needs its set-up tasks. */
+  /**
+   * Validates the keys about a task's outcome, such as {@code repeat} and {@code on-timeout}. Also
+   * makes a cleanup task depend on the tasks in its {@code tears-down} list.
+   */
   private TaskSpec outcomes(TaskSpec plain, Fields fields, TaskKind kind) {
     TaskSpec task =
         kind == TaskKind.NESTED_JOB && TaskKeys.REPEAT.isIn(fields) ? rounds(plain, fields) : plain;
@@ -282,7 +286,8 @@ final class TaskReader {
     TaskSpec set =
         task.with(TaskOption.IDENTITY, IdentityKeys.read(fields, TaskKeys.IDENTITY.name(), env));
     if (!(task.action() instanceof Action.Database)) {
-      // Only the SQL process can open the default database.
+      // This task is not run by the SQL process, which alone can open the default database. So
+      // "default" is treated as no data source.
       String source = TaskKeys.DATASOURCE.get(fields);
       set = set.with(TaskOption.DATASOURCE, source.equals(Datasource.DEFAULT) ? "" : source);
     }
@@ -350,7 +355,8 @@ final class TaskReader {
   /** The working directory: absolute, relative to the attempt's directory, or empty. */
   private String workdir(Fields fields) {
     String path = WORKDIR.get(fields);
-    // The job file's directory does not exist inside a container.
+    // Relative paths are resolved against the job file's directory, except for a container task,
+    // where that directory does not exist.
     String base = CONTAINER.isIn(fields) ? "" : directory;
     if (path.isEmpty()) {
       return CONTAINER.isIn(fields) && PythonKeys.areIn(fields) && files.hasAssets() ? "." : base;

@@ -39,7 +39,8 @@ final class SqlQuoting implements AdvancedFilter {
       Map<String, Object> named) {
     if (interpreter.getConfig().isValidationMode()
         && (arguments.length != 1 || arguments[0] == null || arguments[0].equals(""))) {
-      // The database type may come from a parameter, which is unknown until run time.
+      // A syntax check accepts a missing database argument, because it may come from a job
+      // parameter that has no value until run time.
       return "";
     }
     String database = arguments.length == 0 ? "" : String.valueOf(arguments[0]);
@@ -86,7 +87,8 @@ final class SqlQuoting implements AdvancedFilter {
     }
     return switch (database) {
       case "duckdb", "postgresql" -> quote(text, "\"");
-      // SQLite reads a name in double quotes as a string if there is no such column.
+      // SQLite gets backticks too, because it silently reads a double-quoted name as a string if
+      // there is no such column.
       case "sqlite", "mysql", "mariadb" -> quote(text, "`");
       default -> throw needsDatabase("depends on the database");
     };

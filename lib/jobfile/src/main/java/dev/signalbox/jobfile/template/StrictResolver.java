@@ -58,7 +58,8 @@ final class StrictResolver extends CompositeELResolver {
   @Override
   public @Nullable Object invoke(
       ELContext context, Object base, Object method, Class<?>[] types, Object[] arguments) {
-    // Jinjava first looks up a method as a map key, which recorded it as missing.
+    // Before calling a method, Jinjava looks its name up as a map key, and getValue records that as
+    // an undefined name. Remove that false entry.
     missing.remove(String.valueOf(method));
     if (base instanceof String text && "split".equals(method) && arguments.length > 0) {
       context.setPropertyResolved(true);

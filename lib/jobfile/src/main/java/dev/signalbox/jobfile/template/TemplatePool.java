@@ -71,7 +71,8 @@ public final class TemplatePool {
     }
     List<TemplateResult> results = process.run(request);
     if (results.getLast().status() == Status.UNAVAILABLE) {
-      // The process may have just exited, after its idle timeout or a signal.
+      // Retries once in a new process, because the pooled one may have just exited after its idle
+      // timeout or a signal.
       process = new TemplateProcess(limits);
       results = process.run(request);
     }

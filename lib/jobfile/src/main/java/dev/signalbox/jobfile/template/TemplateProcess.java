@@ -79,7 +79,8 @@ final class TemplateProcess {
     // The parent's working directory may have been deleted, which would prevent a JVM from
     // starting.
     ProcessBuilder builder = new ProcessBuilder(command).directory(new File("/"));
-    // The process needs no credentials, and _JAVA_OPTIONS would override its limits.
+    // Removes nearly all environment variables from the child JVM. They may hold credentials, and
+    // _JAVA_OPTIONS could override its memory limits.
     builder.environment().keySet().removeIf(name -> !name.matches("LANG|LC_.*|TZ|LD_LIBRARY_PATH"));
     process = builder.start();
   }
@@ -124,7 +125,10 @@ final class TemplateProcess {
     return all;
   }
 
-  /** The start of the process does not count toward the CPU limit of the first request. */
+  /**
+   * Sends a request and reads its results. A new process first renders a warm-up template, so that
+   * its startup does not count toward the request's CPU limit.
+   */
   private int warmExchange(TemplateRequest request, List<TemplateResult> results)
       throws IOException {
     if (!warm) {

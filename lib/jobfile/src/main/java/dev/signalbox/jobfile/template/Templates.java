@@ -75,8 +75,8 @@ public final class Templates {
                 .withMaxListSize(STEPS_MAX)
                 .withMaxMapSize(STEPS_MAX)
 
-                // Jinjava silently truncates ranges at this limit, so another limit must trigger
-                // first.
+                // Jinjava silently truncates range() at this limit. It is above STEPS_MAX, so that
+                // an oversized loop fails with an error first.
                 .withRangeLimit(STEPS_MAX + 1)
                 .withMaxRenderDepth(DEPTH_MAX)
                 .withDateTimeProvider(() -> nowMs)
@@ -133,7 +133,8 @@ public final class Templates {
   private void rejectMissing(String template) throws TemplateException {
     for (Map.Entry<String, Integer> missing : resolver.missing().entrySet()) {
       String name = missing.getKey();
-      // Any of the files may have been included.
+      // An undefined name is allowed if a template guards it with "default" or "is defined".
+      // Searches all files, because the guard may be in an included one.
       if (files.values().stream()
           .noneMatch(
               file -> StrictResolver.isOptional(name, new String(file, StandardCharsets.UTF_8)))) {

@@ -25,10 +25,14 @@ public record ServerPlan(String job, Stubs stubs, List<String> labels, Resources
   /** The plan's file name in the data directory. */
   public static final String FILE = "test-plan";
 
-  /** The attempt's stubbed result; empty if it really runs. Approvals are answered separately. */
+  /**
+   * Returns the result that the user's test prescribes for this attempt, or empty if the task
+   * really runs. Also empty for approval tasks, which the test runner approves or rejects itself.
+   */
   public Optional<End> stub(Run run, int task, int attempt) {
     TaskSpec spec = run.taskSpec(task);
-    // The test's own SQL runs may share the job's name, but are not registered (version 0).
+    // Stubs apply only to the registered job (version > 0). The ad hoc SQL runs that the test
+    // runner submits have version 0, and may have the same job name.
     boolean stubbed =
         run.spec().name().equals(job)
             && run.submission().origin().version() > 0

@@ -63,7 +63,10 @@ public record Stubs(Map<String, List<End>> given) {
     return all;
   }
 
-  /** A job that does nothing for each event that is sent, and that no loaded job receives. */
+  /**
+   * Creates placeholder receivers: for each event that a task sends but no job in the test listens
+   * to, a job that starts on that event and does nothing.
+   */
   private static List<JobDefinition> receivers(List<JobDefinition> jobs) {
     Set<String> events = new TreeSet<>();
     for (JobDefinition job : jobs) {
@@ -88,7 +91,10 @@ public record Stubs(Map<String, List<End>> given) {
     return FullName.in(FullName.namespace(job.spec().name()), name);
   }
 
-  /** Makes a repeating task run once if the test stubs none of the outputs in its condition. */
+  /**
+   * Limits a task with {@code repeat} to one execution if the test supplies none of the outputs
+   * that its {@code until} condition reads. Tasks that wait for a query are unchanged.
+   */
   public JobDefinition adapt(JobDefinition job) {
     JobSpec spec = job.spec().withTasks(job.spec().tasks().stream().map(this::adapt).toList());
     return new JobDefinition(
@@ -163,7 +169,8 @@ public record Stubs(Map<String, List<End>> given) {
     if (spec.action() instanceof Action.DatasetWait
         || spec.action() instanceof Action.Delay
         || spec.action() instanceof Action.AwaitedJob) {
-      // The state machine ends such attempts itself.
+      // These tasks need no stubbed result: the state machine completes them when the dataset is
+      // ready, the delay has passed, or the awaited job has ended.
       return End.NEVER;
     }
     if (!(spec.action() instanceof Action.Until until)) {

@@ -258,7 +258,10 @@ public final class TestFile {
         : Map.of(Datasource.DEFAULT, text("seed", node));
   }
 
-  /** The key is a query on the default database, or a data source with a map of queries. */
+  /**
+   * Reads one entry of a test's expected SQL results. It is either {@code QUERY: ROWS}, for the
+   * default database, or a data source's name with a map of such entries.
+   */
   private List<JobTest.Query> queries(String key, YamlNode node) {
     return node instanceof YamlNode.Mapping
         ? textsByName(key, node).entrySet().stream()

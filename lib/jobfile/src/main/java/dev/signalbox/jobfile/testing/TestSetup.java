@@ -18,7 +18,8 @@ public record TestSetup(
   public record Value(String text, boolean fromEnvironment) {
     public String in(Map<String, String> environment) {
       String value = fromEnvironment ? environment.getOrDefault(text, "") : text;
-      // CI systems pass a secret that they withhold as an empty variable.
+      // Treats an empty variable as missing, because CI systems set a secret to "" when a build may
+      // not read it.
       if (fromEnvironment && value.isEmpty()) {
         throw new IllegalArgumentException(
             "the test needs the environment variable " + text + ", which is unset or empty");

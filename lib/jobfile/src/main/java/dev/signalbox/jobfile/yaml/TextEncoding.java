@@ -48,7 +48,10 @@ public final class TextEncoding {
         : StandardCharsets.UTF_8;
   }
 
-  /** A file starts with a byte order mark or with an ASCII character. */
+  /**
+   * Whether a text file can plausibly start with this code point: a byte order mark or an ASCII
+   * character.
+   */
   private static boolean startsText(int codePoint) {
     return codePoint == 0xfeff || (codePoint >= '\t' && codePoint <= '~');
   }

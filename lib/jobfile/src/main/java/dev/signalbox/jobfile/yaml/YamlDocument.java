@@ -14,7 +14,10 @@ import java.util.regex.Pattern;
 public record YamlDocument(String text, int linesBefore) {
   private static final Pattern LINE = Pattern.compile("([^\r\n]*+)(?:\r\n|\r|\n|\\z)");
 
-  /** YAML forbids these markers at the start of a line inside any value, so no parser is needed. */
+  /**
+   * Matches the marker that starts a YAML document. YAML forbids such a line inside any value, so a
+   * file can be split into documents without parsing it.
+   */
   private static final Pattern START = Pattern.compile("---(?:[ \t]|$)");
 
   private static final Pattern END = Pattern.compile("\\.\\.\\.(?:[ \t]|$)");

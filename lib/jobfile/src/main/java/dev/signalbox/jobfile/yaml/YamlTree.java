@@ -89,7 +89,8 @@ final class YamlTree {
     checkTag(((CollectionStartEvent) event).getTag(), place);
     count(place, 1, 0, depth);
     if (event instanceof MappingStartEvent start) {
-      // The map itself starts after its anchor and its tag.
+      // Takes the map's position from the end of the parser's start event, because that event also
+      // covers any anchor and tag before the map.
       Place end = YamlReader.place(start.getEndMark());
       return mapping(start.isFlow() ? new Place(end.line(), end.column() - 1) : end, depth);
     }

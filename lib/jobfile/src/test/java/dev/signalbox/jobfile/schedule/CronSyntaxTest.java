@@ -33,7 +33,7 @@ class CronSyntaxTest {
     assertThat(((JobFile.Result.Good) job).schedule().cron()).containsExactly(stored);
   }
 
-  /** The week starts on Monday, 5 January. */
+  /** In these cases, 5 January 2026 is a Monday, and 11 January is a Sunday. */
   @ParameterizedTest
   @CsvSource({
     "0-0, 2026-01-05, 2026-01-11",

@@ -123,7 +123,10 @@ public final class Vector {
     }
   }
 
-  /** The buffer sizes plus one byte per value, since a row-wise encoded boolean takes a byte. */
+  /**
+   * Estimates the column's size. It adds one byte per value to the buffer sizes, because a boolean
+   * takes one bit here but a whole byte if the batch is re-encoded row by row.
+   */
   long bytes() {
     return (long) length + offsets.size() + data.size() + (elements == null ? 0 : elements.bytes());
   }

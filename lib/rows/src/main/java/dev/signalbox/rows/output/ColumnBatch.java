@@ -11,8 +11,9 @@ import java.util.zip.CRC32C;
 /**
  * Result rows as Arrow record batch buffers. This is the columnar encoding of {@link Frame.Rows},
  * described in docs/reference/api.md.
- * <p>It starts like a row-wise encoding of zero rows, so that an older task supervisor, which may
- * outlive an upgrade, stores it unchanged.
+ * <p>Its first byte is 0, which the older row-wise encoding reads as "no rows". A task supervisor
+ * (the process that stores task output) that still runs an old release therefore accepts the data
+ * and stores it unchanged.
  */
 public record ColumnBatch(int rows, List<ColumnView> columns) {
   private static final int DEPTH_MAX = 32;

@@ -37,7 +37,8 @@ public final class FrameCheck {
       }
       case FrameCodec.KIND_ROWS -> checkRows(in);
       case FrameCodec.KIND_ROW_PIECE -> {
-        // The contents can be validated only after the row's pieces are joined.
+        // This is a fragment of a large row, so only its offset and length are checked. Its values
+        // can be validated only after all fragments are joined.
         int at = in.count(FrameCodec.ROW_BYTES_MAX);
         int total = in.count(FrameCodec.ROW_BYTES_MAX);
         if (in.remaining() < 1 || in.remaining() > total - at) {

@@ -7,8 +7,8 @@ import java.util.List;
 /** Reassembles lines from an attempt's stdout frames, and selects those with a given prefix. */
 public final class WholeLines {
   /**
-   * Longer lines are skipped. The dbt runner wraps the lines that it prefixes, so they are never
-   * this long.
+   * The line length limit; longer lines are skipped. No wanted line is lost, because the prefixed
+   * lines come from Signalbox's dbt runner, which wraps them below this length.
    */
   private static final int LINE_BYTES_MAX = 16 * 1024;
 

@@ -29,7 +29,10 @@ public record ContainerOrder(
 
   private static final int VERSION = 1;
 
-  /** Used only with statement retries, so that older SQL processes can read all other requests. */
+  /**
+   * The format version that adds the statement retry policy. Requests without retries do not need
+   * it, so older SQL processes can still read those.
+   */
   private static final int VERSION_WITH_RETRY = 2;
 
   /**

@@ -19,8 +19,8 @@ public record FrameLine(Kind kind, long offset, byte[] bytes) {
   public static final int BYTES_MAX = 9 * 1024;
 
   /**
-   * The environment variable that limits the size of the log in bytes. It is set where the log must
-   * not be rotated.
+   * The environment variable that limits how many bytes the SQL process writes to its container's
+   * log. It is set where log rotation would lose output. Further lines go to {@link #SPOOL_FILE}.
    */
   public static final String LOG_BYTES_VARIABLE = "SIGNALBOX_SQL_LOG_BYTES";
 

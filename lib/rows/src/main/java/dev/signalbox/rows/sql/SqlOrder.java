@@ -27,7 +27,10 @@ public record SqlOrder(
     String programFile) {
   private static final int VERSION = 3;
 
-  /** Used only with statement retries, so that older SQL processes can read all other requests. */
+  /**
+   * The format version that adds the statement retry policy. Requests without retries do not need
+   * it, so older SQL processes can still read those.
+   */
   private static final int VERSION_WITH_RETRY = 4;
 
   private static final int VERSION_WITH_FILE = 5;
@@ -69,7 +72,8 @@ public record SqlOrder(
             : statementRetry.count() > 0 ? VERSION_WITH_RETRY : VERSION;
     ByteWriter out = new ByteWriter(sql.text().length() + 256);
     out.u8(version).string(sql.datasource()).string(sql.text());
-    // A SQL process of the previous release reads up to here and ignores the rest.
+    // New fields must go after these, because a SQL process of the previous release reads the
+    // fields that it knows and ignores the rest.
     out.string(sql.setup()).map(params).string(defaultDatabasePath).string(valuesFile);
     if (version >= VERSION_WITH_RETRY) {
       statementRetry.write(out);

@@ -19,8 +19,8 @@ public record ClockOffset(long aheadMs, long errorMs) {
   private static final long WARNING_MS = 1_000;
 
   /**
-   * The largest clock skew that single sign-on tolerates. It can also shift a schedule by a whole
-   * period.
+   * The clock offset at which the check fails instead of warning. Single sign-on tolerates no more,
+   * and a schedule that runs every minute would be off by a whole period.
    */
   private static final long FAILURE_MS = 60_000;
 

@@ -41,7 +41,8 @@ public final class Probes {
    */
   public void start(String name, String advice, Callable<List<Check>> probe) {
     FutureTask<List<Check>> task = new FutureTask<>(probe);
-    // A virtual thread that waits for a dead disk would block its carrier.
+    // Uses a platform thread, because a probe may hang on a failed disk, and a virtual thread would
+    // then block its shared carrier thread.
     Thread.ofPlatform().daemon().name("signalbox-doctor-" + name).start(task);
     running.add(new Running(name, advice, task));
   }
