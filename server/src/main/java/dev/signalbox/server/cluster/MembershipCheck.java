@@ -9,7 +9,10 @@ import java.util.Optional;
 
 /** Detects that this server was removed from its cluster, or started a second one by mistake. */
 public final class MembershipCheck {
-  /** Within this time, an existing cluster would have called its missing member at this address. */
+  /**
+   * How long a server that founded a new cluster watches for calls from an existing one. A cluster
+   * that still has a member at this address would call within this time.
+   */
   private static final long FOUNDING_MS = 60_000;
 
   private final Cluster cluster;

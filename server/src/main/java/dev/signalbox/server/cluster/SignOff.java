@@ -37,7 +37,8 @@ public record SignOff(Cluster cluster, Replica replica) implements AutoCloseable
     try {
       cluster.leases().stopTakingWork();
       handOver();
-      // Commits a no-op entry, which follows every entry that could still assign a task here.
+      // Commits a no-op Raft entry and waits for it. Any entry that assigns a task to this server
+      // precedes it, so hasTasks() below misses no task.
       var _ =
           replica
               .commands()

@@ -13,8 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compares this member's state hashes with those of the other members. A member that differs from
- * the majority must stop, because it cannot recover and could make different decisions.
+ * Compares hashes of this server's replicated state with those of the other servers. A server that
+ * differs from the majority must stop, because it cannot recover and could make different
+ * decisions.
  */
 public final class StateCheck {
   private static final Logger LOG = LoggerFactory.getLogger(StateCheck.class);
@@ -51,7 +52,10 @@ public final class StateCheck {
     this.differs = differs;
   }
 
-  /** Called every second or so. */
+  /**
+   * Compares the newest unconfirmed state hashes with the other servers'. Called about once a
+   * second.
+   */
   public void compare() {
     List<Member> others = servers.all();
     List<Map.Entry<Long, Long>> open =

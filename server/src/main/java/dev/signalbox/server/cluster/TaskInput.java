@@ -8,6 +8,9 @@ import java.util.concurrent.CompletionStage;
 /** Sends a client's input to a live attempt, wherever it runs. */
 @FunctionalInterface
 public interface TaskInput {
-  /** Completes when the attempt has buffer space for this input, which may never happen. */
+  /**
+   * Sends input to a running task attempt. Completes when the attempt has buffer space for it,
+   * which may never happen.
+   */
   CompletionStage<InputTaken> input(AttemptKey attempt, InputPart part);
 }

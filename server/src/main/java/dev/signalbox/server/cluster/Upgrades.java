@@ -37,7 +37,10 @@ import org.slf4j.LoggerFactory;
 public final class Upgrades {
   private static final Logger LOG = LoggerFactory.getLogger(Upgrades.class);
 
-  /** How long to wait for build reports when leases are renewed at the shortest interval. */
+  /**
+   * The minimum time to wait for servers and workers to report their builds. They report with each
+   * lease renewal, so this value suits the shortest renewal interval.
+   */
   private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(5);
 
   private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(10);
@@ -51,7 +54,10 @@ public final class Upgrades {
 
   private final Map<String, Report> reports = new ConcurrentHashMap<>();
 
-  /** A rejected server of release 0.2.0 retries for a minute; one warning is enough. */
+  /**
+   * The last logged rejection, used to suppress duplicates: a rejected server of release 0.2.0
+   * keeps trying to join for a minute.
+   */
   private volatile String lastWarning = "";
 
   Upgrades(Cluster.Self self, OtherServers others, Replica replica) {
@@ -83,8 +89,8 @@ public final class Upgrades {
     Stream.concat(
             others.group().members().all().map(Group.Member::id),
 
-            // Skips the servers' own workers: that of a removed server stays registered until its
-            // lease expires.
+            // Skips workers that are embedded in servers, because a removed server's worker stays
+            // registered until its lease expires and would block the upgrade.
             replica.workerStatuses(0).stream()
                 .filter(worker -> !worker.labels().contains(Labels.SERVER))
                 .map(worker -> worker.id().value()))
@@ -152,7 +158,8 @@ public final class Upgrades {
       var stub = others.stub(leader.get(), reportTimeout().plus(COMMIT_TIMEOUT).toMillis());
       ServiceException.throwIfSet(
           stub.raiseLevel(RaiseLevelRequest.getDefaultInstance()).getRefusal());
-      // The caller's next request to this server may need the new feature level.
+      // Waits until this server has applied the new feature level too, because the caller's next
+      // request may need it.
       replica.barrier().await();
     } catch (StatusRuntimeException e) {
       throw e.getStatus().getCode() == Status.Code.UNIMPLEMENTED

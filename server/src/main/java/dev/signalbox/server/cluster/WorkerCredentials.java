@@ -91,9 +91,10 @@ public final class WorkerCredentials {
   }
 
   /**
-   * Renews the certificate if it is due, based on the CA information in the server's response. A
-   * failure is logged and retried in the next round.
-   * @return whether the channel must be replaced, because it does not use TLS
+   * Obtains the worker's first certificate if the server's lease response asks for that. Renews an
+   * existing one if it is near expiry or the CA has changed. A failure is logged, and the next call
+   * retries.
+   * @return true if the worker got its first certificate, and so must reconnect with TLS
    */
   public boolean refresh(Channel channel, GoOnResponse leaseResponse) {
     var server =

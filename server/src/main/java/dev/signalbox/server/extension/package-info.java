@@ -1,4 +1,4 @@
-/** The interface of extensions that serve API calls. Must not know any of them. */
+/** The interface of extensions that serve API calls. Must not depend on any implementation. */
 @NullMarked
 package dev.signalbox.server.extension;
 

@@ -144,7 +144,8 @@ public final class Operations {
             new AlertReplica(cluster.replica()),
             cluster.replica(),
             System::nanoTime);
-    // Runs one round immediately, so that the first run is not missed.
+    // Runs the sender once now instead of after the first interval, so that a job run submitted
+    // right after startup gets its lineage events too.
     sender.round(context.blocking());
     context.ticker().every(ALERT_ROUND_MS, () -> sender.round(context.blocking()));
     context.metrics().add(sender::metrics);

@@ -52,7 +52,7 @@ final class OutputExpiry {
     if (untilMs > 0) {
       var expiry = new StoredOutput.Expiry(untilMs, retained(untilMs));
       if (!expiry.equals(read(StoredOutput::expiry))) {
-        // The next round repeats a command that was lost.
+        // Ignores the result: if the command is lost, the next periodic call sends it again.
         var _ = replica.commands().report(new QueueCommand.ExpireOutput(expiry));
       }
     }

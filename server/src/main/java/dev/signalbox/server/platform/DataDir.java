@@ -33,7 +33,10 @@ public final class DataDir implements AutoCloseable {
   /** A marker file that exists while the history lacks some earlier runs. */
   public static final String HISTORY_GAP = "history.gap";
 
-  /** A marker file: the cluster was founded here, even if the configuration sets {@code join}. */
+  /**
+   * A marker file that says this server founded its cluster. It lets the server start even though
+   * its configuration has a {@code join} list, which would otherwise be rejected.
+   */
   public static final String FOUNDED_WITH_JOIN = "founded-with-join";
 
   public static final String BLOBS = "blobs";
@@ -174,7 +177,8 @@ public final class DataDir implements AutoCloseable {
   /** Completes a restore or a recovery: the directory is now that of a cluster's first server. */
   public void becomeFounder() throws IOException {
     Files.deleteIfExists(root.resolve(ConfigLoader.MEMBER));
-    // The configuration's join list may still name the old servers.
+    // The configuration may still list the old servers under "join". This marker keeps the next
+    // start from being rejected as a founder that tries to join another cluster.
     mark(FOUNDED_WITH_JOIN);
     Files.deleteIfExists(root.resolve(CONDEMNED));
   }
@@ -260,7 +264,8 @@ public final class DataDir implements AutoCloseable {
   /** Initializes the directory for a server that joins an existing cluster. */
   public void join(String member, byte[] clusterKey) throws IOException {
     write(ConfigLoader.MEMBER, (member + "\n").getBytes(StandardCharsets.UTF_8), true);
-    // Runs that ended before the join must be fetched from the other servers.
+    // Marks the run history as incomplete, so that runs that ended before this server joined are
+    // fetched from the other servers.
     write(HISTORY_GAP, new byte[0], true);
     // Written last, because the directory counts as new until this file exists.
     write("server.key", clusterKey, true);

@@ -114,7 +114,10 @@ public final class Raft {
     ticker.again(this::tick, TICK_MS);
   }
 
-  /** Ticks less often while the log does not grow. Timers still fire on time. */
+  /**
+   * Runs the replica's periodic work, and returns the milliseconds until the next call. The delay
+   * is longer while the Raft log is idle, but timers still fire on time.
+   */
   private long tick() {
     replica.tick();
     unchangedTicks = replica.index() == indexAtLastTick ? unchangedTicks + 1 : 0;

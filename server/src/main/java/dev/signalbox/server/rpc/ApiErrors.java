@@ -208,7 +208,8 @@ public final class ApiErrors {
       case FEATURE_LEVEL -> notFinalized(rejected.detail());
       case AUTH_CHANGED, TOO_MANY_AUTH_RECORDS -> AuthErrors.rejected(rejected);
       case NO_VARIABLE -> ServiceException.of(ErrorCode.Status.NOT_FOUND, rejected.detail());
-      // No command of a client is rejected for these reasons.
+      // Only internal commands are rejected for these reasons, so seeing one for a client's command
+      // is a bug.
       case UNKNOWN_WORKER, WORKER_FULL, QUEUE_FULL, TASK_NOT_READY, STALE_FENCE, ABANDONED ->
           internal(new IllegalStateException(rejected.toString()));
     };

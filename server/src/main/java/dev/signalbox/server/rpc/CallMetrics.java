@@ -70,7 +70,10 @@ public final class CallMetrics implements CallObserver {
     }
   }
 
-  /** The relay to Armada takes any method name from an admin, which must not become a label. */
+  /**
+   * The operation's name as a metric label. Admins can call arbitrary method names through the
+   * Armada proxy, so those share one label value.
+   */
   private static String nameOf(Operation operation) {
     return operation.rpc() == null
             && operation.rule().getPermission() == Permission.PERMISSION_ADMIN
@@ -106,7 +109,8 @@ public final class CallMetrics implements CallObserver {
     return (rpc == null || !(rpc.isServerStreaming() || rpc.isClientStreaming()))
         && !UNTIMED.contains(name)
         && !name.startsWith("grpc.reflection.")
-        // Over HTTP, this operation also downloads artifacts.
+        // Over HTTP, this operation also downloads artifact files. Its duration then depends on
+        // their size, so it is not timed.
         && !(key.protocol().equals("http") && name.equals(DOWNLOAD));
   }
 

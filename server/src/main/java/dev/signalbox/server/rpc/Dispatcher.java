@@ -42,7 +42,8 @@ public final class Dispatcher {
   private volatile Supplier<OptionalLong> settingsVersion = OptionalLong::empty;
 
   /**
-   * @param authenticator may wait until the server is wired
+   * Creates a dispatcher.
+   * @param authenticator supplies the authenticator; may block until startup has created it
    * @param ended receives each call once, on the thread that ends it; must not block
    */
   public Dispatcher(Gate gate, Supplier<Authenticator> authenticator, Consumer<Call> ended) {
@@ -63,7 +64,10 @@ public final class Dispatcher {
     throttle = limits;
   }
 
-  /** Must be called before the authenticator is available. */
+  /**
+   * Sets the barrier by which calls wait for up-to-date state. Must be called before the
+   * authenticator is available, because calls proceed from then on.
+   */
   public void readThrough(ReadBarrier reads) {
     barrier = reads;
   }
@@ -155,7 +159,8 @@ public final class Dispatcher {
     }
 
     /**
-     * Tries to admit the call without the read barrier. If false, the usual checks run after it.
+     * Tries to authorize the call with this server's possibly stale state, to save a round trip to
+     * the leader. Returns false if the call must wait for up-to-date state and be checked normally.
      */
     private boolean admitProvisionally() {
       Authenticator wired = authenticator.get();
@@ -179,7 +184,8 @@ public final class Dispatcher {
 
     private Caller confirm() {
       boolean fresh = passBarrier().join();
-      // The audit log must not name the holder of a token that is now rejected.
+      // Clears the caller first. If the token is rejected this time, the audit log must not
+      // attribute the call to its holder.
       caller = Caller.NOBODY;
       caller = identify(true).orElseThrow();
       Authorizer.check(operation, caller);
@@ -225,13 +231,20 @@ public final class Dispatcher {
       return !kind.mayChange() || operation.rule().getAllowsStale();
     }
 
-    /** Whether the barrier has failed, so that the response may be based on an old state. */
+    /**
+     * Whether this server failed to catch up with the leader for this call, so that the response
+     * may be out of date.
+     */
     public boolean stale() {
       CompletableFuture<Boolean> started = passed;
       return started != null && !started.getNow(true);
     }
 
-    /** Defers a denial until the request is read, if that gives the audit log the namespace. */
+    /**
+     * Checks the caller's permission. If a user is denied and the request body names a namespace,
+     * the error is thrown only after the body is read, so that the audit log can record that
+     * namespace.
+     */
     private void authorize() {
       try {
         Authorizer.check(operation, caller);
@@ -287,7 +300,10 @@ public final class Dispatcher {
       }
     }
 
-    /** Records a response. Only the first response of a write is retained. */
+    /**
+     * Retains the first response of a call that changes state, for the audit log. Ignores all other
+     * responses.
+     */
     public void responded(Object message) {
       if (kind.mayChange() && response == null) {
         response = message;
@@ -409,7 +425,7 @@ public final class Dispatcher {
         try {
           return DynamicMessage.parseFrom(type.apply(rpc), bytes);
         } catch (InvalidProtocolBufferException e) {
-          return null; // The relay's target rejects a malformed message.
+          return null; // The proxied service will reject this malformed message.
         }
       }
       return value instanceof Message message ? message : null;
@@ -425,7 +441,7 @@ public final class Dispatcher {
       return outcome.getCause() instanceof ServiceException e ? Optional.of(e) : Optional.empty();
     }
 
-    /** Valid once the call has ended. */
+    /** The call's duration. Valid once the call has ended. */
     public long durationNs() {
       return durationNs;
     }

@@ -107,7 +107,10 @@ public record Operation(
     };
   }
 
-  /** Whether the call streams or only reads. Writes run to the end, so their outcome is known. */
+  /**
+   * Whether the call may be aborted when its credentials become invalid. Streams and reads may;
+   * unary writes run to the end, so that their outcome is known.
+   */
   boolean isInterruptible() {
     return rpc == null
         || rpc.isServerStreaming()

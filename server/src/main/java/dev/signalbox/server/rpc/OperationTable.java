@@ -51,7 +51,10 @@ public final class OperationTable {
     add(method, handler);
   }
 
-  /** Adds a handler for a frequent write, which then usually needs no read barrier. */
+  /**
+   * Adds a handler for a frequent write as an {@link OptimisticWrite}, which usually need not wait
+   * for this server to catch up with the leader first.
+   */
   public <A, B> void optimistic(MethodDescriptor<A, B> method, OptimisticWrite.Work<A, B> work) {
     Handler.Unary<A, B> handler = (call, request) -> OptimisticWrite.handle(work, call, request);
     entries.add(

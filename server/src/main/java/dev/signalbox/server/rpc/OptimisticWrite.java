@@ -29,10 +29,10 @@ public final class OptimisticWrite {
   }
 
   /**
-   * How a call was admitted without the barrier.
-   *
-   * @param settingsVersion read before the caller was identified
-   * @param confirm waits for the barrier, and identifies and authorizes the caller again
+   * Records that a call was authorized with possibly stale settings.
+   * @param settingsVersion the settings' version, read before the caller was identified
+   * @param confirm waits until this server is up to date, then identifies and authorizes the caller
+   * again
    */
   public record Admission(long settingsVersion, Supplier<Caller> confirm) {}
 
@@ -74,7 +74,10 @@ public final class OptimisticWrite {
             });
   }
 
-  /** Such a failure is not retried, because the handler has already waited for a leader. */
+  /**
+   * Whether the write failed because the cluster is unavailable. It is not retried then, because
+   * the handler has already waited for a leader.
+   */
   private static boolean isUnavailable(Throwable failure) {
     return failure.getCause() instanceof ServiceException e
         && e.code() == ErrorCode.SERVER_UNAVAILABLE;

@@ -7,7 +7,10 @@ import org.jspecify.annotations.Nullable;
 
 /** SQLFlow's clients send no headers. Their credentials are in the request message. */
 public final class RequestTokens {
-  /** The name under which {@link Arrival#header} has the credential. No client can send it. */
+  /**
+   * The pseudo-header through which {@link Arrival#header} exposes a credential taken from the
+   * request body. A client cannot send a header with this name.
+   */
   public static final String HEADER = ":request-token";
 
   public static final String RUN = "proto.SQLFlow/Run";
@@ -20,7 +23,10 @@ public final class RequestTokens {
     return operation.name().equals(RUN) || operation.name().equals(FETCH);
   }
 
-  /** The user's token of a Run, or the job id of a Fetch. */
+  /**
+   * Extracts the credential from a SQLFlow request: the user's token for the Run RPC, or the job id
+   * for the Fetch RPC.
+   */
   public static Optional<String> of(@Nullable Object request) {
     String text =
         switch (request) {

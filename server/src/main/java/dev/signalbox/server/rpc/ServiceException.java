@@ -9,7 +9,10 @@ import io.grpc.Status;
 public final class ServiceException extends RuntimeException implements Coded {
   private static final long serialVersionUID = 1L;
 
-  /** gRPC sends the text in a header, and limits all headers to 8 KiB. */
+  /**
+   * The maximum length of an error text. gRPC sends it in a header, and limits all headers to 8
+   * KiB.
+   */
   private static final int TEXT_CHARS_MAX = 2_000;
 
   private final ErrorCode.Status status;

@@ -58,7 +58,10 @@ public final class Security {
   private final RateLimiter limiter;
   private final IssuerService issuer;
 
-  /** Must precede the first call to another server. */
+  /**
+   * Creates the security components. Must run before the first call to another server, because it
+   * sets up TLS for those calls.
+   */
   public Security(ServerContext context, ServerKeys keys, Cluster cluster, RunHistory history)
       throws IOException {
     this.context = context;
@@ -85,7 +88,10 @@ public final class Security {
     limiter = new RateLimiter(store::now, addresses, System::nanoTime);
   }
 
-  /** Must precede the opening of the ports, so that the audit log is closed after them. */
+  /**
+   * Attaches the audit log and the rate limiter to the dispatcher. Call it before the ports are
+   * opened: resources close in reverse order, and the audit log must outlive the ports.
+   */
   public void observe(Dispatcher dispatcher) {
     dispatcher.observe(audit.observer());
     dispatcher.observe(limiter);

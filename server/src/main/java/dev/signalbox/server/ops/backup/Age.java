@@ -118,7 +118,10 @@ final class Age {
     }
   }
 
-  /** The library expects a read to fill its buffer, which a pipe does not do. */
+  /**
+   * A channel whose reads fill the buffer unless the stream ends. The age decryption library relies
+   * on that, but a pipe can return short reads.
+   */
   private record FullReads(InputStream in) implements ReadableByteChannel {
     @Override
     public int read(ByteBuffer into) throws IOException {

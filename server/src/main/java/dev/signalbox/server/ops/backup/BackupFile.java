@@ -55,7 +55,10 @@ public final class BackupFile {
     this.keys = keys;
   }
 
-  /** A backup that fails has no checksum at its end, so it can never be restored. */
+  /**
+   * Writes a backup, encrypted if there are recipients. The checksum is written last, so a backup
+   * that fails midway can never be restored.
+   */
   static void write(OutputStream file, List<String> recipients, Content content)
       throws IOException {
     OutputStream out = recipients.isEmpty() ? file : Age.encrypting(file, recipients);

@@ -101,7 +101,8 @@ public final class BackupSchedule {
   private BackupStatus configure(BackupSettings given) {
     Optional<BackupPlan> plan =
         given.getSerializedSize() == 0 ? Optional.empty() : Optional.of(plan(given));
-    // Repeating the same settings must not skip a backup that is due.
+    // Keeps the stored plan if the settings are unchanged. A new plan would restart the schedule
+    // from now, and skip a backup that is already due.
     store.update(
         BackupPlan.KIND,
         "",
@@ -179,7 +180,10 @@ public final class BackupSchedule {
     }
   }
 
-  /** Called periodically. Does not block. */
+  /**
+   * On the leader, updates the backup alert and starts a backup if one is due. Called periodically;
+   * does not block.
+   */
   public void round(Executor blocking) {
     if (!replica.leads()) {
       return;

@@ -135,7 +135,10 @@ public final class Backups {
     }
   }
 
-  /** The summary is empty if the other server runs an earlier release. */
+  /**
+   * Requests a backup from another server and streams its chunks to the client. Returns the
+   * backup's summary, which is empty if that server's release is too old to send one.
+   */
   private BackupSummary relay(
       Channel channel, BackupRequest request, Consumer<BackupChunk> client) {
     Iterator<BackupChunk> chunks;
@@ -226,7 +229,8 @@ public final class Backups {
       try {
         store.prune(settings.getKeep(), name);
       } catch (IOException e) {
-        // A bucket may forbid deletion on purpose.
+        // Failing to delete old backups only causes a warning, because a bucket may forbid deletion
+        // on purpose.
         LOG.warn("event=old-backups-not-deleted cause=\"{}\"", reason(e));
       }
       return summary.build();
@@ -252,8 +256,8 @@ public final class Backups {
             out -> {
               write(request, summary, out, waiting);
               if (summary.getFailuresCount() > 0) {
-                // Writes the marker before the backup becomes visible, so that it never counts as
-                // complete.
+                // Writes the "incomplete" marker file before the backup file appears, so that a
+                // restore never mistakes this backup for a complete one.
                 byte[] text =
                     (String.join("\n", summary.getFailuresList()) + "\n")
                         .getBytes(StandardCharsets.UTF_8);

@@ -35,8 +35,8 @@ record DatabaseHolder(Replica replica, OtherServers others) {
   }
 
   <T> T call(Supplier<T> here, Function<Channel, T> there) throws UnavailableException {
-    // The dispatcher skips the read barrier for calls relayed by another server, so it is awaited
-    // here.
+    // Waits until this server's state is up to date. The API dispatcher normally does that, but not
+    // for calls relayed by another server.
     replica.barrier().await();
     if (replica.alone()) {
       return here.get();

@@ -66,9 +66,9 @@ record NamespaceDatabases(
   }
 
   /**
-   * Records the databases that were found, and returns them with the earlier ones whose policy
-   * still expects them. An unmounted home, or a UID whose account cannot be looked up, would
-   * otherwise look like a user without a database.
+   * Returns and saves the namespaces that should have a database: those found now, and those found
+   * by earlier backups whose policy still allows it under the same OS user. Without this record, an
+   * unmounted home directory or a failed account lookup would look like a user without a database.
    */
   private Set<String> remember(Set<String> found) {
     Path file = databases.shared().resolveSibling("backed-up");
@@ -101,7 +101,10 @@ record NamespaceDatabases(
     return NamespacePolicy.effective(auth, namespace).user();
   }
 
-  /** If the user's home cannot be listed, {@code unfound} gets the cause for each namespace. */
+  /**
+   * Lists the namespaces that have a database in the named OS user's home directory. If it cannot
+   * be listed, records the cause in {@code unfound} for each affected namespace.
+   */
   private List<String> find(
       String name, List<NamespacePolicy> policies, Map<String, String> unfound) {
     try {

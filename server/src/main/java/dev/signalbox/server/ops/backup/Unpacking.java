@@ -36,8 +36,9 @@ public final class Unpacking {
   private static final int BATCH_BYTES_MAX = 4 << 20;
 
   /**
-   * The parts of a backup that are not files, and whether it had any output. The summary of an
-   * earlier release is empty.
+   * The contents of a backup that are returned to the caller instead of being written to files.
+   * @param hasOutputs whether the backup contained any task output
+   * @param summary empty if the backup was written by a release without summaries
    */
   public record Unpacked(
       byte[] key,
@@ -82,7 +83,8 @@ public final class Unpacking {
     }
     for (String namespace : databases.pendingNamespaces()) {
       if (!summary.getDatabasesList().contains(namespace)) {
-        // The copy of this database was interrupted, which the summary reports.
+        // The backup's summary does not list this database as complete, so its partial copy is
+        // discarded.
         databases.discardPending(namespace);
       }
     }
@@ -172,8 +174,8 @@ public final class Unpacking {
   }
 
   /**
-   * Skips output of attempts that the restored state lacks, because the live run will write those
-   * files itself.
+   * Restores a chunk of a task attempt's output. Skips attempts that started after the backup
+   * copied the state, because the restored cluster will reuse their file names.
    */
   private void addOutput(BackupPart.Output output) throws IOException {
     RunId id = new RunId(output.getRun());

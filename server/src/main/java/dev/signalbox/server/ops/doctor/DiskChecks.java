@@ -88,7 +88,10 @@ final class DiskChecks {
         : Checks.ok("inodes", summary);
   }
 
-  /** The file is unlinked as soon as it is open, so not even a crash leaves it behind. */
+  /**
+   * Tests and times writes to a temporary file in the directory. The file is unlinked as soon as it
+   * is open, so not even a crash leaves it behind.
+   */
   private static Check write(Path directory) {
     try (FileChannel file =
         FileChannel.open(

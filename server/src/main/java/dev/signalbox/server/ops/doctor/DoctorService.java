@@ -101,7 +101,8 @@ public record DoctorService(Self self, Archiver archiver, Cluster cluster) {
       probes.start("server", busy, () -> collect(other, request, probes.timeout()));
     }
     List<Check> ofServers = probes.results();
-    // Last, so that the leader has had time to notice a server that did not respond above.
+    // The cluster-wide checks run last, so that the leader has had time to notice a server that did
+    // not respond above.
     Probes ofCluster = new Probes(DESCRIBE_TIMEOUT);
     ofCluster.start("quorum", busy, () -> ClusterChecks.judge(cluster.admin().describe(), true));
     ofCluster.start("state", busy, this::checkState);
@@ -172,7 +173,10 @@ public record DoctorService(Self self, Archiver archiver, Cluster cluster) {
         .withDeadline(Deadline.after(timeout.toMillis(), TimeUnit.MILLISECONDS));
   }
 
-  /** Adds the offsets of the other servers' clocks to {@code clocks}. */
+  /**
+   * Runs this server's own health checks. Also adds the offsets of the other servers' clocks to
+   * {@code clocks}.
+   */
   private List<Check> checkSelf(Duration timeout, Map<String, ClockOffset> clocks)
       throws InterruptedException {
     ServerConfig config = self.config();
@@ -194,7 +198,8 @@ public record DoctorService(Self self, Archiver archiver, Cluster cluster) {
     ServerConfig config = self.config();
     AuthState auth = cluster.replica().state().auth();
     Optional<X509Certificate> issued = Optional.ofNullable(self.tls().certificates().get("node"));
-    // Also checks the TLS directory: without a leader, the log may not have been replayed.
+    // Also reads the marker file that says authentication is enforced: without a leader, the Raft
+    // log may not have been replayed, so the state may be stale.
     boolean enforced = auth.enforced() || new TlsDirectory(config.dataDir()).enforced();
     List<Check> checks = new ArrayList<>();
     checks.add(

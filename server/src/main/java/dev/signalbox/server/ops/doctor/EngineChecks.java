@@ -51,8 +51,8 @@ final class EngineChecks {
   }
 
   /**
-   * Does not connect to the supervisor, which would drop the server's own connection.
-   *
+   * Starts a health check of the task supervisor process. Inspects it by pid, because a new
+   * connection would make the supervisor drop the server's connection.
    * @param pid of the supervisor that the server is connected to; 0 while there is none
    */
   static void startSupervisor(Probes probes, ServerConfig config, LongSupplier pid) {

@@ -139,8 +139,8 @@ public final class MachineCheck {
    */
   private Optional<Check> startAsOwner() throws IOException {
     String self = Processes.ownUser();
-    // An unused root-owned directory, such as a new volume, may be used by any user who can write
-    // to it.
+    // Ignores root as the owner if no server has used the directory yet, as with a new volume: any
+    // user who can write to it may run the server.
     Optional<String> owner =
         DirectoryChecks.user(dataDir)
             .filter(user -> !user.equals(self))
@@ -186,7 +186,10 @@ public final class MachineCheck {
     return checks;
   }
 
-  /** Without the configuration, the server's last address is the best guess. */
+  /**
+   * Returns the listen address to check. If doctor was not given the server's configuration,
+   * guesses it from the file that records where the server last listened.
+   */
   private Address address(int line, Address ofConfig) {
     List<String> last = Disk.lines(dataDir.resolve(ConfigLoader.LAST_ADDRESSES));
     if (configured || last.size() != 2) {

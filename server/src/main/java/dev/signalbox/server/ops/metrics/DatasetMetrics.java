@@ -31,7 +31,8 @@ final class DatasetMetrics {
         "signalbox_dataset_pending_updates",
         "Updates that have not started a run yet, counted for each job.",
         datasets.inboxes().mapToLong(Inbox::updateCount).sum());
-    // Uses at most half of the remaining series limit, leaving the rest for job metrics.
+    // A scrape has a limit on time series. Datasets use at most half of what remains, leaving the
+    // rest for job metrics.
     List<Freshness> shown =
         strictest.values().stream()
             .sorted(urgency)

@@ -18,8 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The data directory's size and its disk's free space. The directory can have millions of files, so
- * a scrape only starts a measurement when one is due, and reports the last one.
+ * Reports the data directory's size and its disk's free space. The directory can have millions of
+ * files, so its size is measured in the background at intervals, and a scrape reports the latest
+ * result.
  */
 public final class DiskMetrics {
   private static final Logger LOG = LoggerFactory.getLogger(DiskMetrics.class);

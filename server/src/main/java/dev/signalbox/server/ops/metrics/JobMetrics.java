@@ -17,8 +17,8 @@ record JobMetrics(StateMetrics.Reader replica, long nowMs) {
   private static final int PLANS_PER_LOCK = 2_000;
 
   /**
-   * A job counts as troubled after this long without a success. Before that, it is probably still
-   * running.
+   * A scheduled job that has tried this long without a success gets priority when metrics must be
+   * omitted. Before that, its run is probably still in progress.
    */
   private static final long UNSUCCESSFUL_MS = 3_600_000;
 

@@ -16,8 +16,9 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
- * The gauges of the replicated state: workers, queues, pools and jobs. Their number is unbounded,
- * so they share what remains of the series limit, and totals cover those omitted.
+ * Exports gauges for the workers, queues, pools and jobs in the replicated state. There can be any
+ * number of them, so they get only the time series that remain under the scrape's limit. Totals
+ * still include the omitted items.
  */
 public final class StateMetrics {
   private static final int SERIES_PER_WORKER = 2;

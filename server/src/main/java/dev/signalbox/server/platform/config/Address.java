@@ -46,7 +46,7 @@ public record Address(String host, int port, boolean orNext) {
     return IntStream.range(port, orNext ? Math.min(port + PORTS_TRIED, PORT_MAX + 1) : port + 1);
   }
 
-  /** False for a name that cannot be resolved. */
+  /** Whether the host resolves to a loopback address. False if it cannot be resolved. */
   public boolean isLoopback() {
     try {
       return InetAddress.getByName(host).isLoopbackAddress();

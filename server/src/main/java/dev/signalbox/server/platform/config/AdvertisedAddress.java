@@ -13,14 +13,18 @@ import java.util.Optional;
 public final class AdvertisedAddress {
   private AdvertisedAddress() {}
 
-  /** The default of {@code advertise} for a wildcard listener: its own entry in {@code join}. */
+  /**
+   * Finds this server's own address in the {@code join} list. A server that listens on a wildcard
+   * address advertises it to the other servers by default.
+   */
   static Optional<Address> fromJoin(Address listen, List<Address> join) {
     if (!listen.isWildcard() || listen.orNext()) {
       return Optional.empty();
     }
     return join.stream()
         .filter(entry -> entry.port() == listen.port() && !entry.isWildcard())
-        // Excludes loopback by text, since Debian also resolves the host's own name to loopback.
+        // Matches loopback hosts by name instead of resolving them. Debian resolves the machine's
+        // own host name to loopback, and that entry must not be excluded.
         .filter(entry -> !entry.host().matches("localhost|127[0-9.]+|[0:]+1"))
         .filter(AdvertisedAddress::isThisMachine)
         .findFirst();

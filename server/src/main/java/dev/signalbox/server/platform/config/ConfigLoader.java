@@ -58,7 +58,10 @@ public final class ConfigLoader {
     return load(arguments, System.err::println);
   }
 
-  /** Passes a notice to {@code notices} for each deprecated key that is set. */
+  /**
+   * Reads a server's arguments. Passes a warning to {@code notices} for each deprecated key that is
+   * set.
+   */
   public static ConfigResult load(List<String> arguments, Consumer<String> notices) {
     return new ConfigLoader(false).read(arguments, notices);
   }
@@ -68,7 +71,10 @@ public final class ConfigLoader {
     return loadWorker(arguments, System.err::println);
   }
 
-  /** Passes a notice to {@code notices} for each deprecated key that is set. */
+  /**
+   * Reads a standalone worker's arguments. Passes a warning to {@code notices} for each deprecated
+   * key that is set.
+   */
   public static ConfigResult loadWorker(List<String> arguments, Consumer<String> notices) {
     return new ConfigLoader(true).read(arguments, notices);
   }
@@ -90,7 +96,8 @@ public final class ConfigLoader {
     if (worker) {
       given.add(new Given("data-dir", List.of(WORKER_DATA_DIR), false, "worker"));
     }
-    // The container image sets this variable to its data volume.
+    // The container image sets this environment variable, so that data goes to its volume by
+    // default.
     String defaultDataDir = System.getenv().getOrDefault(DEFAULT_DATA_DIR, "");
     if (!defaultDataDir.isEmpty()) {
       given.add(new Given("data-dir", List.of(defaultDataDir), false, DEFAULT_DATA_DIR));
@@ -103,8 +110,9 @@ public final class ConfigLoader {
       given.addFirst(new Given("http", List.of(localHttp(dataDir(given))), false, "--local"));
     }
     if (!worker && joins(given)) {
-      // A joining server probably shares the machine with others. It reuses its last addresses,
-      // which the other members know.
+      // Sets a joining server's default addresses. After a restart it reuses its last ones, which
+      // the other servers know. At first it takes the next free ports, because it probably shares
+      // the machine with other servers.
       List<String> last = Disk.lines(dataDir(given).resolve(LAST_ADDRESSES));
       boolean known = last.size() == 2;
       String grpc = known ? last.getFirst() : NEXT_GRPC;
@@ -210,7 +218,10 @@ public final class ConfigLoader {
     return List.of();
   }
 
-  /** A local server takes its last HTTP port again if it is free, so that links stay valid. */
+  /**
+   * Chooses the HTTP address of a server started with {@code --local}. Prefers its previous port,
+   * so that links to the web UI stay valid after a restart.
+   */
   private static String localHttp(Path dataDir) {
     List<String> last = Disk.lines(dataDir.resolve(LAST_ADDRESSES));
     if (last.size() != 2 || !last.getLast().matches("127\\.0\\.0\\.1:[0-9]{5}")) {

@@ -15,7 +15,7 @@ public record Network(InetAddress base, int prefixBits) {
         return new Network(base, prefix);
       }
     } catch (IllegalArgumentException e) {
-      // Reported below.
+      // Falls through to the exception below, which describes the expected format.
     }
     throw new IllegalArgumentException("is not an IP address, or a range such as 10.0.0.0/24");
   }

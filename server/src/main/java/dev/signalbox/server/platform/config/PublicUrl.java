@@ -16,7 +16,10 @@ public record PublicUrl(String scheme, String authority, String path) {
   private static final int CHARS_MAX = 1_024;
   private static final int PORT_MAX = 65_535;
 
-  /** Only characters that need no escaping in a header, a chat message or a terminal. */
+  /**
+   * Matches a URL path without dot segments, whose characters need no escaping in an HTTP header, a
+   * chat message or a terminal.
+   */
   private static final Pattern PATH = Pattern.compile("(/(?!\\.\\.?(/|$))[A-Za-z0-9._~-]+)*/?");
 
   /** Empty unless the text has the form {@code http[s]://HOST[:PORT][/PATH]}. */
@@ -66,7 +69,7 @@ public record PublicUrl(String scheme, String authority, String path) {
     return authority.replaceFirst(":[0-9]+$", "");
   }
 
-  /** As in a browser's Origin header. */
+  /** Returns the scheme, host and port, as a browser sends them in the Origin header. */
   public String origin() {
     return scheme + "://" + authority;
   }

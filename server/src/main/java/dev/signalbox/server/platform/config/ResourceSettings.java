@@ -10,7 +10,10 @@ final class ResourceSettings {
 
   private ResourceSettings() {}
 
-  /** An amount of 0 is included, because it overrides what the worker detects. */
+  /**
+   * Returns the worker's configured capacity by resource name. An amount of 0 is included, because
+   * it overrides the amount that the worker detects.
+   */
   static Map<String, Long> from(Settings settings) {
     Map<String, Long> amounts = new TreeMap<>();
     for (String name : settings.names(PREFIX, "", each -> each.matches(Resources.NAME_PATTERN))) {

@@ -312,7 +312,8 @@ public record ServerConfig(
     } catch (IOException e) {
       problem = String.valueOf(e.getMessage());
     }
-    // Only a notice, not a startup error, because most servers run no containers.
+    // The selected Docker daemon is unusable. Falls back to the default one with a notice instead
+    // of failing startup, because most servers run no containers.
     Optional<DockerHost> usual = DockerHost.usual();
     settings.notice(
         "docker.host: %s. %s"
@@ -396,7 +397,10 @@ public record ServerConfig(
     }
   }
 
-  /** Attempts mostly wait rather than compute, so there are more slots than processors. */
+  /**
+   * Parses the number of tasks that a worker runs at once. {@code auto} allows eight per processor,
+   * because tasks mostly wait rather than compute.
+   */
   private static int slots(String text) {
     return text.equals("auto")
         ? Math.max(8, 8 * Runtime.getRuntime().availableProcessors())

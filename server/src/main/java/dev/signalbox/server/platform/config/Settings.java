@@ -186,7 +186,8 @@ final class Settings {
         unknown(each).ifPresent(all::add);
       }
     }
-    // Avoids the JDK's comparator factories, whose lambdas are linked again at every startup.
+    // Uses a plain lambda to save startup time: the JVM would link the lambdas inside
+    // Comparator.comparing at every start.
     all.sort((a, b) -> byNumbers(a.where(), b.where()));
     return all;
   }

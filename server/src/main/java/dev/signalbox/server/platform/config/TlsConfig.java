@@ -25,7 +25,7 @@ public record TlsConfig(
     boolean required,
     String joinToken,
     Optional<BootstrapDirectory> bootstrap) {
-  /** Two PEM files. */
+  /** The PEM files of a certificate and its private key. */
   public record Pair(Path certificate, Path key) {}
 
   public TlsConfig {

@@ -24,7 +24,8 @@ record YamlKeys(String file, Map<String, Given> keys, List<ConfigProblem> proble
     }
     Problems syntax = new Problems();
     new YamlReader(syntax).read(documents.getFirst().text()).ifPresent(reader::root);
-    // An empty file is a valid configuration.
+    // Ignores JOB_MISSING_KEY, the YAML reader's error for an empty file, because an empty
+    // configuration is valid.
     syntax.all().stream()
         .filter(each -> !each.code().equals(ErrorCode.JOB_MISSING_KEY))
         .forEach(each -> reader.problem(each.place(), "invalid YAML: " + each.message()));

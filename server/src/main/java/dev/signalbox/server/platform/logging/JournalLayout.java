@@ -17,7 +17,10 @@ final class JournalLayout extends LayoutBase<ILoggingEvent> {
     this.lines = lines;
   }
 
-  /** Compares stderr's inode too, because JOURNAL_STREAM can be inherited without the stream. */
+  /**
+   * Whether stderr is connected to systemd's journal. A process with redirected stderr can still
+   * inherit JOURNAL_STREAM, so the inode in that variable must match stderr's.
+   */
   static boolean standardErrorIsJournal() {
     String stream = System.getenv("JOURNAL_STREAM");
     if (stream == null) {

@@ -38,7 +38,8 @@ public final class Logging extends ContextAwareBase implements Configurator {
     root.setLevel(Level.WARN);
     root.addAppender(console);
     context.getLogger("dev.signalbox").setLevel(Level.INFO);
-    // Suppresses messages about the JMX bean that the Raft log deliberately omits.
+    // JMX is disabled while Ratis starts, to save time. Suppresses Ratis's messages about failing
+    // to register its bean.
     context.getLogger("org.apache.ratis.util.JmxRegister").setLevel(Level.OFF);
     // Jetty would log a warning for each malformed request.
     context.getLogger("org.eclipse.jetty.http").setLevel(Level.ERROR);
@@ -46,8 +47,9 @@ public final class Logging extends ContextAwareBase implements Configurator {
   }
 
   /**
-   * Limits {@code java.util.logging} to warnings. Only the network listeners' libraries use it, so
-   * only they wait for its initialization, which scans every jar.
+   * Limits {@code java.util.logging} to warnings. Initializing it scans every jar, so this is
+   * separate from the rest of the logging setup: only the network listeners, whose libraries use
+   * it, wait for that.
    */
   public static void quietJdk() {
     java.util.logging.Logger.getLogger("").setLevel(java.util.logging.Level.WARNING);
@@ -97,8 +99,8 @@ public final class Logging extends ContextAwareBase implements Configurator {
           .iteratorForAppenders()
           .forEachRemaining(
               appender -> {
-                // Installs this filter first, so that a dropped line does not make a later one
-                // count as a repeat.
+                // Puts this filter before RaftRepeatFilter, which would otherwise remember a muted
+                // line and drop a later identical one as a duplicate.
                 var others = appender.getCopyOfAttachedFiltersList();
                 appender.clearAllFilters();
                 appender.addFilter(filter);

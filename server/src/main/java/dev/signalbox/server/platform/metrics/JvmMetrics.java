@@ -9,8 +9,8 @@ import java.util.List;
 
 final class JvmMetrics {
   /**
-   * Prefixes of the Prometheus client's metrics to export. Some others pause all threads to find
-   * deadlocks.
+   * Name prefixes of the Prometheus client's JVM metrics that are exported. The list is restricted
+   * because collecting some of the others pauses all threads to find deadlocks.
    */
   private static final List<String> INCLUDED =
       List.of(

@@ -23,7 +23,10 @@ public final class Metrics {
     sources.addFirst(source);
   }
 
-  /** Adds a source that runs after the others, and uses at most {@link Scrape#room}. */
+  /**
+   * Adds a metrics source that is collected after the others. It must add no more time series than
+   * {@link Scrape#room} says are left.
+   */
   public void addLast(Consumer<Scrape> source) {
     sources.addLast(source);
   }

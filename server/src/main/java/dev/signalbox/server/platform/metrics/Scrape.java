@@ -53,7 +53,7 @@ public final class Scrape {
     gauge(name, help, value ? 1 : 0);
   }
 
-  /** The name ends with {@code _total}. */
+  /** Adds a counter without labels. Its name must end with {@code _total}. */
   public void counter(String name, String help, Number value) {
     counters(name, help).add(value);
   }

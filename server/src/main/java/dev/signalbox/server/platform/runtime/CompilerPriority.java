@@ -22,7 +22,7 @@ public final class CompilerPriority {
   private static final Logger LOG = LoggerFactory.getLogger(CompilerPriority.class);
   private static final Path THREADS = Path.of("/proc/self/task");
 
-  /** The kernel truncates thread names to 15 bytes. */
+  /** The name of the JVM's C2 compiler threads in /proc, where Linux truncates it to 15 bytes. */
   private static final String COMPILER = "C2 CompilerThre";
 
   private static final int PRIO_PROCESS = 0;
@@ -62,12 +62,13 @@ public final class CompilerPriority {
     try {
       return Files.readString(thread.resolve("comm")).strip();
     } catch (IOException ended) {
-      // A thread that ends causes ENOENT before the file is opened, and ESRCH afterwards.
+      // The thread has exited, so its /proc file cannot be opened (ENOENT) or read (ESRCH).
       return "";
     }
   }
 
-  // The launcher allows native access; a call without pointers can harm nothing.
+  // The start script enables native access. setpriority takes no pointers, so it cannot corrupt
+  // memory.
   @SuppressWarnings("restricted")
   private static int lower(List<Integer> threads) {
     Linker linker = Linker.nativeLinker();

@@ -58,7 +58,7 @@ public final class FatalErrors {
    */
   private static void stop(SystemdService service, Thread thread, Throwable failure) {
     try {
-      // An interrupt would cut the wait for the report short.
+      // Clears the interrupt flag, so that join() below waits for the error to be logged.
       var _ = Thread.interrupted();
       Runnable report =
           () -> {
@@ -71,7 +71,8 @@ public final class FatalErrors {
             Logging.fatal(reason);
             service.stopping(reason);
           };
-      // Must not inherit the WarmUpThreads thread-local, which would suppress its log lines.
+      // The reporting thread inherits no thread-locals. If a JIT warm-up thread failed, its
+      // WarmUpThreads flag would otherwise mute the report.
       Thread.ofPlatform().inheritInheritableThreadLocals(false).start(report).join(REPORT_MS_MAX);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -66,7 +66,7 @@ final class NotifySocket {
     }
   }
 
-  // The launcher allows native access.
+  // Restricted methods are allowed, because the start script enables native access.
   @SuppressWarnings("restricted")
   private static MethodHandle function(
       String name, MemoryLayout result, MemoryLayout... arguments) {

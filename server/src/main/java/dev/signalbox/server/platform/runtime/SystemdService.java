@@ -16,10 +16,16 @@ import org.slf4j.event.Level;
 public final class SystemdService {
   private static final Logger LOG = LoggerFactory.getLogger(SystemdService.class);
 
-  /** The launcher moves NOTIFY_SOCKET here, so that no child process inherits the variable. */
+  /**
+   * The system property with the address of systemd's notification socket. The start script sets it
+   * from NOTIFY_SOCKET and unsets that variable, so that child processes do not inherit it.
+   */
   private static final String SOCKET_PROPERTY = "signalbox.notify.socket";
 
-  /** EX_CONFIG of sysexits.h. The units list it in RestartPreventExitStatus. */
+  /**
+   * The exit code for errors that a restart cannot fix (EX_CONFIG in sysexits.h). Our systemd unit
+   * files list it in RestartPreventExitStatus.
+   */
   static final int EXIT_PERMANENT = 78;
 
   /** Errors that a restart cannot fix without an administrator. */
@@ -87,7 +93,8 @@ public final class SystemdService {
     try {
       NotifySocket.send(System.getProperty(SOCKET_PROPERTY, ""), message);
     } catch (IOException e) {
-      // Only a failed READY is a warning, because other messages may repeat every second.
+      // Warns only if the READY notification fails. Other notifications may be sent every second,
+      // and their failures would flood the log.
       LOG.atLevel(message.startsWith("READY") ? Level.WARN : Level.DEBUG)
           .log("event=systemd-not-notified reason=\"{}\"", e.getMessage());
     }
@@ -140,7 +147,8 @@ public final class SystemdService {
 
   private void send(String assignments, String text) {
     reportedStatus = text;
-    // systemd ignores a message of more than 4 KiB, and each line is an assignment.
+    // Truncates the status and replaces control characters, because systemd ignores messages over 4
+    // KiB and parses each line as KEY=VALUE.
     String line = text.substring(0, Math.min(text.length(), 1000)).replaceAll("\\p{Cc}", " ");
     socket.accept(assignments + "STATUS=" + line + "\n");
   }

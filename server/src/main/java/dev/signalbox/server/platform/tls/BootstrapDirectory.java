@@ -24,8 +24,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The files from which nodes form a secured cluster without manual steps. A server needs the CA
- * with its key and both secrets. A worker needs only the CA's certificate and the workers' secret.
+ * A directory with the CA and join secrets from which servers and workers form a secured cluster
+ * without manual steps. A server needs the CA with its key, and the join secrets for both servers
+ * and workers. A worker needs only the CA's certificate and the workers' secret.
  */
 public record BootstrapDirectory(Path path) {
   private static final String CA = "ca.crt";
@@ -33,8 +34,9 @@ public record BootstrapDirectory(Path path) {
   private static final int SECRET_CHARS_MIN = 32;
 
   /**
-   * Whether a server or a worker joins. The join token ids are constants, because these tokens are
-   * not in the replicated state.
+   * The kind of process that joins a cluster, with the file of its secret and the id of the join
+   * token derived from that. The ids are constants, because these tokens are not stored in the
+   * replicated state.
    */
   public enum Joiner {
     SERVER("server.secret", "0000000001"),
@@ -76,7 +78,10 @@ public record BootstrapDirectory(Path path) {
     }
   }
 
-  /** Reads the files anew, so that a changed secret applies without a restart. */
+  /**
+   * Derives a join token from the secret and CA files. Reads them on every call, so that a changed
+   * secret applies without a restart.
+   */
   public Credential joinToken(Joiner joiner) throws IOException {
     String secret = read(joiner.file).replace("\uFEFF", "").strip();
     if (secret.length() < SECRET_CHARS_MIN) {
@@ -128,8 +133,8 @@ public record BootstrapDirectory(Path path) {
   }
 
   /**
-   * Whether the directory holds this CA. False while its files are unusable, as when only one has
-   * been replaced.
+   * Whether the directory contains the CA with this id. False if its files are unusable, for
+   * example when the certificate has been replaced but the key has not.
    */
   public boolean hasCa(String id) {
     try {

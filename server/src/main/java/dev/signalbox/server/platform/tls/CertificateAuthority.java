@@ -53,7 +53,7 @@ import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
  * @param version see {@link Authority#version}
  */
 public record CertificateAuthority(CertifiedKey own, List<X509Certificate> links, int version) {
-  /** Java's TLS clients reject a longer chain. */
+  /** The maximum length of a certificate chain. Java's TLS clients reject a longer one. */
   private static final int CHAIN_MAX = 10;
 
   private static final Duration LIFETIME = Duration.ofDays(20 * 365);
@@ -124,7 +124,7 @@ public record CertificateAuthority(CertifiedKey own, List<X509Certificate> links
     return Authority.withVersion(version, Pem.text(own.followedBy(links).chain()));
   }
 
-  /** See {@link Credential#cluster}. */
+  /** This CA's id, by which tokens identify their cluster; see {@link Credential#cluster}. */
   public String id() {
     return ClusterTrust.clusterOf(certificate());
   }
@@ -307,8 +307,9 @@ public record CertificateAuthority(CertifiedKey own, List<X509Certificate> links
 
   /** The hosts that the CA's name constraints forbid. Any one would invalidate a certificate. */
   public List<String> forbidden(Collection<String> hosts) {
-    // Release 0.3.0 accepted CAs that forbid the name that all servers share. Omitting hosts cannot
-    // fix those.
+    // Callers omit the returned hosts to keep a certificate valid. That cannot help if the CA also
+    // forbids SERVER_NAME, which every server certificate contains, so none are returned then.
+    // Release 0.3.0 accepted such CAs.
     return permits(ClusterTrust.SERVER_NAME)
         ? hosts.stream().filter(host -> !permits(host)).toList()
         : List.of();

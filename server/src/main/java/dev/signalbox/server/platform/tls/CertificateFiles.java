@@ -72,7 +72,10 @@ public final class CertificateFiles {
     }
   }
 
-  /** Keeps the previous certificate if the files are unusable, as when only one is replaced yet. */
+  /**
+   * Reloads the certificate and key files. Keeps the previous pair if they are unusable, for
+   * example when only one of the two has been replaced so far.
+   */
   public void reload() {
     try {
       load();

@@ -37,7 +37,10 @@ public final class ClientTls {
     this.context = builder.trustManager(trust).build();
   }
 
-  /** Accepts any server, so it is only for calls that would otherwise be sent in plaintext. */
+  /**
+   * Builds a TLS channel that does not verify the server's certificate. Use it only for calls that
+   * would otherwise be sent in plaintext.
+   */
   public static NettyChannelBuilder unverified(String address) throws IOException {
     var any = new ClusterTrust(Set.of(), (_, _, _) -> {}, (_, _, _) -> {});
     return NettyChannelBuilder.forTarget(address)

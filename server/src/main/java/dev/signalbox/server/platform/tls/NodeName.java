@@ -46,7 +46,7 @@ public record NodeName(String id, boolean server) {
     return new X500Principal("CN=" + id + ",OU=signalbox-" + (server ? "server" : "worker"));
   }
 
-  /** As in "worker w4k2xp". */
+  /** Returns a name for messages, such as "worker w4k2xp". */
   @Override
   public String toString() {
     return (server ? "server " : "worker ") + id;

@@ -44,7 +44,8 @@ public final class ServerTls {
     CertifiedKey plain =
         new CertifiedKey(identity.key(), List.of(identity.certificate()))
             .followedBy(ca.own().chain());
-    // Only gRPC clients identify the CA by their token, so only they need the chain to former CAs.
+    // A gRPC client trusts the CA named in its token, which may have been replaced since. The gRPC
+    // chain therefore includes certificates that link to former CAs; the HTTPS chain does not.
     issued = contexts(plain.followedBy(ca.links()), plain);
     certificates.put("node", identity.certificate());
     certificates.put("ca", ca.own().firstToExpire());
@@ -109,8 +110,8 @@ public final class ServerTls {
 
   private static KeyManagerFactory holding(CertifiedKey identity, KeyManagerFactory keys)
       throws IOException, GeneralSecurityException {
-    // A JKS store avoids password key derivation, and accepts certificates of former CAs after a
-    // complete chain.
+    // Uses the JKS format because it needs no slow key derivation, and accepts our chains, in which
+    // certificates of former CAs may follow the root.
     KeyStore store = KeyStore.getInstance("JKS");
     char[] noPassword = {};
     store.load(null, noPassword);

@@ -8,9 +8,9 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Tracks the leases of runs that are cancelled when their client stops fetching. Leases use
- * monotonic time and are not replicated. A new leader restarts them all, so that downtime cancels
- * no run.
+ * Tracks runs that must be cancelled when their client stops polling them. Each poll renews the
+ * run's lease. Leases use monotonic time and are not replicated. A new leader restarts them all, so
+ * that downtime cancels no run.
  */
 final class FetchLeases {
   private record Due(long atNs, RunId run) {}

@@ -16,8 +16,8 @@ import java.util.Set;
  */
 final class FillCommands {
   /**
-   * Up to this many workers are always listed, because such a list is smaller than the rest of an
-   * entry.
+   * Up to this many eligible workers are listed in the command even if listing the excluded ones
+   * would be shorter, because such a list is smaller than the rest of a log entry.
    */
   private static final int LISTED_MAX = 8;
 
@@ -38,7 +38,7 @@ final class FillCommands {
     current = new AttemptCommand.FillSlots(working);
   }
 
-  /** May be called by any thread. */
+  /** The task assignment command for the next log entry. May be called by any thread. */
   Command current() {
     return current;
   }
@@ -60,7 +60,10 @@ final class FillCommands {
     current = new AttemptCommand.FillSlots(chosen);
   }
 
-  /** Must be called before the registration is proposed. */
+  /**
+   * Excludes a new worker from task assignment until it has a lease. Must be called before its
+   * registration is proposed to Raft.
+   */
   void registering(WorkerId worker) {
     if (registering.add(worker)) {
       choose(working);

@@ -41,13 +41,19 @@ import java.util.stream.Stream;
  * for {@link #closing} and {@link #fetched}.
  */
 public final class Leader {
-  /** A smaller change of the wall clock, such as a leap second, is not recorded in the log. */
+  /**
+   * How far the wall clock must move against the leader's monotonic clock before the new offset is
+   * written to the Raft log. Smaller changes, such as a leap second, are ignored.
+   */
   private static final long CLOCK_OFF_MS = 1_000;
 
   /** Timers that are due within this interval share one log entry. */
   private static final long MOMENT_MS = 5;
 
-  /** How many schedules are read at a time: each takes some microseconds, with the lock held. */
+  /**
+   * How many job schedules get their next fire times computed per tick. Each takes some
+   * microseconds, with the state's lock held.
+   */
   private static final int PLANS_MAX = 500;
 
   /** How many of a schedule's upcoming times are computed at once. */
@@ -79,14 +85,15 @@ public final class Leader {
   private final Set<String> finding = new HashSet<>();
 
   /**
-   * Workers that are being declared lost. A new lease would let them start attempts that are being
-   * reassigned.
+   * Workers whose LoseWorker command is proposed but not yet applied. They get no new lease, which
+   * would let them start task attempts that are being reassigned.
    */
   private final Set<WorkerId> losing = new HashSet<>();
 
   /**
-   * @param lost receives commands that may not have been committed, and must pass them to {@link
-   * #lost} with the lock held
+   * Creates the leader for one Raft term.
+   * @param lost receives each command whose proposal failed or has an unknown outcome; it must take
+   * the replica's lock and call {@link #lost}
    */
   public Leader(
       State state,
@@ -134,8 +141,8 @@ public final class Leader {
       case QueueCommand.RegisterWorker worker -> fillCommands.registered(worker.worker());
       case ScheduleCommand.PlanTicks plan -> finding.remove(plan.job());
       case ChangeDatasets(DatasetRequest.RecordOffTimes _) -> findingOffTimes = false;
-      // Records time zones before the client gets its response, and so before any run that it then
-      // requests.
+      // Proposes the time zone rules of the changed jobs' schedules now, before the client gets its
+      // response. The rules then precede, in the log, any run that the client requests next.
       case RegistryCommand.ChangeJobs change ->
           recordZones(
               change.changes().stream()
@@ -189,7 +196,8 @@ public final class Leader {
       case ClusterCommand.PassTime passed -> timePasses = false;
       case ClusterCommand.SetClock set -> settingClock = false;
       case QueueCommand.SetLease set -> settingLease = false;
-      // A lease reports its expiry only once, so it is restarted to expire again.
+      // The cancellation of a run that no client polls may have been lost. Restarts the run's
+      // lease, so that it expires again and the cancellation is retried.
       case RunCommand.CancelRun cancel -> state.run(cancel.run()).ifPresent(this::beginLease);
       case AttemptCommand.LoseWorker worker -> {
         losing.remove(worker.worker());

@@ -10,7 +10,8 @@ import java.util.function.LongSupplier;
  */
 public final class LeaderClock {
   /**
-   * The maximum downtime to count, because a longer one is indistinguishable from a wrong clock.
+   * The most that this clock advances for the time that the server was down. A longer gap is
+   * indistinguishable from a wrong wall clock.
    */
   private static final long PAUSE_MS_MAX = 3_600_000;
 

@@ -57,7 +57,11 @@ public final class Proposer {
    */
   public record Batch(List<Command> commands, List<CompletableFuture<Decision>> outcomes) {}
 
-  /** @param closing supplies the optional last command of each entry; must not block or propose */
+  /**
+   * Creates a proposer for the log.
+   * @param closing supplies a command to append to each log entry, which the leader uses to assign
+   * tasks; must not block or propose
+   */
   public Proposer(Log log, LeaderClock clock, Limits limits, Supplier<Optional<Command>> closing) {
     this.log = log;
     this.clock = clock;
@@ -70,7 +74,10 @@ public final class Proposer {
     return log.rejection().isEmpty();
   }
 
-  /** Fails with {@link LogException} only. */
+  /**
+   * Queues a command for the Raft log, and completes with the state machine's decision. Fails with
+   * {@link LogException} only.
+   */
   public CompletionStage<Decision> propose(Command command, Origin origin) {
     return propose(List.of(command), origin).getFirst();
   }
@@ -140,9 +147,10 @@ public final class Proposer {
   }
 
   /**
-   * Whether to wait for a larger batch. In a cluster, an entry costs far more than a command, and
-   * followers take one at a time. Slow entries must still overlap, because a leader detects its own
-   * slow disk by lagging behind the followers.
+   * Whether to hold queued commands back for a larger batch while another log entry is in flight.
+   * In a cluster, an entry costs far more than a command, and followers take one at a time.
+   * Commands are not held if the last entry was slow: a leader detects its own slow disk by falling
+   * behind its followers, which needs several entries in flight.
    */
   private boolean shouldWaitForMore() {
     return lastEntryMs < SLOW_ENTRY_MS
@@ -159,7 +167,8 @@ public final class Proposer {
       bytes.add(proposal.bytes());
       outcomes.add(proposal.outcome());
     }
-    // No new tasks are assigned while disk space is low, because running tasks need what remains.
+    // Appends the command that assigns tasks to workers, unless disk space is low: running tasks
+    // need the space that remains.
     if (accepting()) {
       closing
           .get()

@@ -10,7 +10,10 @@ import java.time.Duration;
  * that the servers' load does not. Every server derives it from the state.
  */
 public final class RenewalInterval {
-  /** The interval of small clusters, of servers' own workers, and of earlier releases. */
+  /**
+   * The shortest interval between lease renewals. Small clusters, workers embedded in servers, and
+   * earlier releases use it.
+   */
   public static final Duration SHORTEST = Duration.ofMillis(500);
 
   /** The longest interval. A hung worker keeps receiving new tasks for about this long. */
@@ -21,7 +24,9 @@ public final class RenewalInterval {
 
   private RenewalInterval() {}
 
-  /** May be called by any thread. */
+  /**
+   * Computes the lease renewal interval from the number of workers. May be called by any thread.
+   */
   public static Duration of(State state) {
     if (!state.level().has(Feature.LARGE_CLUSTERS)) {
       return SHORTEST;

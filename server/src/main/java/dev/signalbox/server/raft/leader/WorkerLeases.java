@@ -12,9 +12,10 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /**
- * Tracks when each worker's lease expires, after which its attempts may be reassigned. The worker
- * counts from before its request, and the leader from its response plus a margin. Uses monotonic
- * time, is not replicated, and lasts one term.
+ * Tracks on the leader when each worker's lease expires, after which its task attempts may be
+ * reassigned. The lease always expires on the worker first: it counts from before its request,
+ * while the leader counts from its response and adds a margin. Uses monotonic time, is not
+ * replicated, and lasts one Raft term.
  */
 final class WorkerLeases {
   /**

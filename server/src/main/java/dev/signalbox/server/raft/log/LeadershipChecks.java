@@ -17,7 +17,10 @@ import java.util.function.Supplier;
 public final class LeadershipChecks {
   private static final long NOT_LEADING = -1;
 
-  /** Every Nth leadership check goes to all followers, so that the fastest form the next quorum. */
+  /**
+   * A leadership check normally asks only the followers that answered the last one. Every Nth check
+   * asks all of them, to find those that answer fastest.
+   */
   private static final int ASK_ALL_EVERY = 16;
 
   private record Check(long number, long commitIndex, CompletableFuture<Void> confirmed) {}
@@ -94,9 +97,9 @@ public final class LeadershipChecks {
   }
 
   /**
-   * Whether a check needs an extra request to the follower. The quorum of the last check usually
-   * suffices. If one of its members has failed, the regular heartbeats to the others confirm the
-   * check.
+   * Whether to send this follower an extra heartbeat to confirm leadership. Usually only the
+   * followers that confirmed the last check get one. If one of those has failed, the regular
+   * heartbeats to the others confirm the check.
    */
   public synchronized boolean isInQuorum(String follower) {
     return latest % ASK_ALL_EVERY == 0 || answered.getOrDefault(follower, 0L) >= lastConfirmed;

@@ -92,7 +92,10 @@ public final class AttachedWorkers {
     attached.values().forEach(AttachedWorker::forgetLease);
   }
 
-  /** The caller holds the lock. */
+  /**
+   * Delivers each start or stop instruction to its worker, if that worker is attached to this
+   * server. The caller must hold the lock.
+   */
   void send(List<Effect> effects) {
     for (Effect effect : effects) {
       AttachedWorker worker = attached.get(effect.worker());

@@ -55,7 +55,10 @@ public final class ChangeLog {
     }
   }
 
-  /** A snapshot has replaced the entries up to this one. */
+  /**
+   * Discards the buffered changes and skips to this log index, because the state was restored from
+   * a snapshot taken there.
+   */
   public synchronized void skipTo(long entry) {
     if (entry > index) {
       index = entry;
@@ -94,7 +97,10 @@ public final class ChangeLog {
       this.waiter = waiter;
     }
 
-    /** Only copies references, because the thread that applies entries waits for the lock. */
+    /**
+     * Returns the changes after a log index. Only copies references, because the thread that
+     * applies log entries needs the same lock.
+     */
     public Slice after(long entry) {
       synchronized (ChangeLog.this) {
         waiting.add(waiter);

@@ -39,7 +39,8 @@ public final class CommandRouter implements Proposals {
     this.limits = applier.ports().settings().limits();
     this.proposer =
         new Proposer(log, applier.ports().clock().leader(), IN_FLIGHT, applier::closing);
-    // This server may win the election that a forwarded command is waiting for.
+    // Checks leadership on every send, because this server may itself become the leader while a
+    // command waits to be forwarded.
     Forwarder.Transport transport =
         (commands, origin) ->
             applier.leadingNow() ? proposeHere(commands, origin) : leader.send(commands, origin);
@@ -99,7 +100,10 @@ public final class CommandRouter implements Proposals {
     return rejection().map(why -> new LogException(LogException.Kind.DISK_FULL, why));
   }
 
-  /** Below feature level 5 the state has no size budget, so each server checks its own limit. */
+  /**
+   * Whether runs or jobs exceed this server's own memory limit. That limit applies only if the
+   * cluster has no replicated one, as below feature level 5.
+   */
   private boolean exceedsHeap(StateKind kind) {
     StateBudget budget = applier.state().budget();
     return budget.clusterLimitBytes() == 0 && budget.clusterBytes(kind) >= limits.bytes();
@@ -122,7 +126,8 @@ public final class CommandRouter implements Proposals {
   @Override
   public CompletionStage<Decision> cancel(RunId run, StopCause cause, String message) {
     if (log.rejection().isPresent()) {
-      // Stop the run now, because its cancellation may wait for disk space that the run is using.
+      // The disk is nearly full, so writing the cancellation to the log may have to wait. Stops the
+      // run's tasks now, because they may be what is filling the disk.
       applier.workers().stopUnwritten(run, cause);
     }
     return forClient(report(new RunCommand.CancelRun(run, cause, message)));

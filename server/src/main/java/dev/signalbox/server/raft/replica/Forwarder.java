@@ -17,8 +17,9 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 
 /**
- * Forwards commands to the leader, and resends them until they are decided or the timeout is over.
- * After an unknown outcome it resends only a command that the state recognizes as a repeat.
+ * Forwards commands to the leader, and resends them until they have a result or time out. If a send
+ * may already have taken effect, the command is resent only if the state machine can detect the
+ * duplicate.
  */
 public final class Forwarder {
   private static final long RETRY_MS = 25;
@@ -44,7 +45,9 @@ public final class Forwarder {
   private long nextSequence;
 
   /**
-   * @param sender a random number, which identifies this process in the state
+   * Creates a forwarder.
+   * @param sender a random id for this process, which the state machine uses with a sequence number
+   * to detect resent commands
    */
   public Forwarder(long sender, Supplier<FeatureLevel> level, Transport transport, Timers timers) {
     this.sender = sender;

@@ -99,7 +99,10 @@ public final class HashedState implements Applier, AutoCloseable {
     loop.following();
   }
 
-  /** Call this after the log has been closed. */
+  /**
+   * Stops the hashing thread. Call it after the Raft log has been closed, so that no more hashes
+   * are requested.
+   */
   @Override
   public void close() {
     hashing.shutdownNow();

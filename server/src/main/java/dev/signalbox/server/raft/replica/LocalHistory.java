@@ -48,7 +48,8 @@ record LocalHistory(ReplicatedState replica, Archive archive) implements RunHist
     return new RunSearch(
         replica.state().runs(),
         () -> {
-          // The lock waits for runs that have left the state and are not yet in the archive.
+          // Takes the state's lock only to wait for the log entry being applied: a run that it ends
+          // is briefly in neither the state nor the archive.
           replica.read(State::index);
           return archive.snapshot();
         });

@@ -39,7 +39,7 @@ public final class OfflineReplay implements Applier {
     return replay;
   }
 
-  /** The runs that ended in the replay, and that the history lacks. */
+  /** The runs that ended during the replay but are missing from the archive of finished runs. */
   public List<Run> unrecorded() {
     return List.copyOf(unrecorded);
   }

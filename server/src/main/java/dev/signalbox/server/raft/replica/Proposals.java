@@ -23,7 +23,7 @@ public interface Proposals {
     return submitAll(List.of(submission)).getFirst();
   }
 
-  /** The stages are in the order of the submissions. */
+  /** Submits several runs, and returns one result for each, in the same order. */
   List<CompletionStage<Decision>> submitAll(List<Submission> submissions);
 
   CompletionStage<Decision> cancel(RunId run, StopCause cause, String message);

@@ -107,7 +107,10 @@ final class ReadRounds implements ReadBarrier {
     return leaderlessNs() > CUT_OFF_NS;
   }
 
-  /** Must also be called regularly, to notice when the leader is lost. */
+  /**
+   * The nanoseconds since this server last knew a leader. Only this method records that time, so it
+   * must also be called periodically.
+   */
   long leaderlessNs() {
     long nowNs = timers.nanos();
     if (group.leader().isPresent()) {
@@ -133,7 +136,10 @@ final class ReadRounds implements ReadBarrier {
     Uncaught.watch(readIndex.get().whenComplete((index, _) -> answered(request, index)));
   }
 
-  /** The index is null after a failure. Then the timer sends the next request. */
+  /**
+   * Handles the leader's reply to a read index request. The index is null if the request failed, in
+   * which case the timer sends another.
+   */
   private void answered(Request request, @Nullable Long index) {
     synchronized (this) {
       if (request.equals(inFlight)) {
@@ -169,11 +175,13 @@ final class ReadRounds implements ReadBarrier {
       long nowNs = timers.nanos();
       late = waiting.stream().filter(batch -> nowNs - batch.deadlineNs >= 0).toList();
       waiting.removeAll(late);
-      // A read that joined an old batch would get only the rest of its timeout.
+      // Closes the batches to new reads. A batch has one deadline, so a read that joined late would
+      // time out early.
       waiting.forEach(batch -> batch.open = false);
       Request request = inFlight;
       if (request != null && (!request.leader.equals(group.leader()) || !late.isEmpty())) {
-        // A paused leader never answers, and must not hold up the reads under its successor.
+        // Abandons the pending request after a leader change or timeout, so that a new one can be
+        // sent. A frozen former leader would never answer it.
         inFlight = null;
       }
       timerSet = false;

@@ -44,14 +44,18 @@ final class ReplayCheck {
     }
   }
 
-  /** Walks history and live runs together, newest first, so the smaller one bounds the cost. */
+  /**
+   * Reports runs that are finished in the archive, but unfinished or missing in the replayed state.
+   * Walks both newest first and skips ahead, so the smaller set bounds the cost.
+   */
   private void checkUnfinished(State state) {
     List<RunId> page = archive.ids(Long.MAX_VALUE, PAGE);
     while (!page.isEmpty()) {
       for (RunId id : page) {
         Optional<Run> live = state.run(id);
         if (live.isPresent() || id.value() >= state.nextRun()) {
-          // A run fetched from another server can have ended after this entry.
+          // Ignores archived runs that ended after the last replayed entry. The archive can have
+          // such runs if it copied them from another server.
           archive
               .find(id)
               .filter(

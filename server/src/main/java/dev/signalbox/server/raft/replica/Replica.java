@@ -76,7 +76,10 @@ public final class Replica implements ReplicatedState {
     commands.start();
   }
 
-  /** Called a few times a second, and when a timer is due. */
+  /**
+   * Fires due timers and, on the leader, renews the local worker's lease. Called a few times a
+   * second, and when a timer is due.
+   */
   public void tick() {
     applier.tick();
     var _ = barrier.leaderlessNs();
@@ -118,8 +121,9 @@ public final class Replica implements ReplicatedState {
   }
 
   /**
-   * The version for {@code Command.IfSettings}. Empty if the feature level lacks that command, or
-   * on a single server, where the read barrier is free.
+   * The version of the replicated settings. A write that is conditional on it ({@code
+   * Command.IfSettings}) need not first wait for this server to catch up with the leader. Empty if
+   * the feature level lacks that command, or on a single server, which never has to wait.
    */
   public OptionalLong settingsVersion() {
     State now = state();

@@ -52,7 +52,8 @@ public final class RetentionClock {
     this.keptMs = kept.toMillis();
     this.seen = seen;
     seenNs = monotonicNs.getAsLong();
-    // A longer distrust period means that the clock jumped while the previous process ran.
+    // Restores jumpedBefore from the saved state. Only a clock jump while the previous process was
+    // running pauses deletion for longer than DOUBT_MS.
     jumpedBefore = seen.doubtedUntilMs - seen.lastMs > DOUBT_MS;
   }
 

@@ -37,7 +37,10 @@ public interface RunHistory {
     return filter.matches(run);
   }
 
-  /** The latest runs of each job. A job that is missing from the result needs {@link #list}. */
+  /**
+   * The latest runs of each job, found in one query. For a job that is missing from the result, the
+   * caller must use {@link #list}.
+   */
   default Map<String, List<RunRow>> recent(Collection<String> jobs, int limit) {
     return isComplete() ? search().recent(jobs, limit) : Map.of();
   }

@@ -92,8 +92,8 @@ public final class StateApplier implements Applier {
   @Override
   public synchronized void restore(@Nullable Path snapshotDir, long index) throws IOException {
     State restored = StateFile.read(snapshotDir, index, first);
-    // Not the snapshot's index: that may belong to one of Raft's own entries, which the state and
-    // the archive never see.
+    // Uses the state's last applied index, not the snapshot's. The latter may belong to a
+    // Raft-internal entry, which the state and the archive never see.
     ports.archive().logBegins(restored.index());
     state = restored;
     show();
@@ -145,7 +145,8 @@ public final class StateApplier implements Applier {
         batch.outcomes().get(i).complete(decisions.get(i));
       }
     }
-    // Announce the commit at once if workers or clients on other servers are waiting for it.
+    // Returning true makes the leader notify followers of this commit at once. Their workers may be
+    // waiting for instructions, and their clients for the runs that ended.
     return !effects.isEmpty() || !ended.isEmpty();
   }
 
@@ -213,7 +214,10 @@ public final class StateApplier implements Applier {
     return state.level().isBelow(FeatureLevel.CURRENT) && (alone || state.index() == 0);
   }
 
-  /** Takes no lock, because the caller may hold locks of the log. */
+  /**
+   * Ends the leader's duties. Not synchronized, because the caller may hold the Raft log's locks,
+   * which could deadlock.
+   */
   @Override
   public void following() {
     leads = false;

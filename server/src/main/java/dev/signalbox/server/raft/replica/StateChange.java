@@ -27,7 +27,10 @@ import java.util.List;
 
 /** A change that clients can see. It holds no run or job, so that it is small. */
 public sealed interface StateChange {
-  /** The name for changes outside namespaces, which a role in any namespace may see. */
+  /**
+   * The {@link #name} of changes that belong to no namespace. A user with a role in any namespace
+   * may see them.
+   */
   String SHARED = "";
 
   /** The name for changes that are visible only with a role in all namespaces. */
@@ -77,7 +80,8 @@ public sealed interface StateChange {
           if (ofRun instanceof RunEvent.RunSubmitted(Run submitted)) {
             add(submitted);
           } else {
-            // A run that is not live ended in this entry, and is added with the ended runs.
+            // If the run is no longer in the state, it ended in this log entry, and is reported
+            // through accepted.ended() instead.
             state.run(last).ifPresent(this::add);
           }
         }

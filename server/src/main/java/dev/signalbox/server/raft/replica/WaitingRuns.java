@@ -40,7 +40,10 @@ final class WaitingRuns {
         .orElse(run);
   }
 
-  /** Sets the reason for waiting, and preserves the message of a late run. */
+  /**
+   * Sets the run's message to the reason why it waits. If the run is already marked as late,
+   * appends the reason to that message instead.
+   */
   private static Run waiting(Run run, String why) {
     return run.waiting(run.isLate() ? run.message() + "; " + why : why);
   }

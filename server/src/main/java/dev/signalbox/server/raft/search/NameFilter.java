@@ -35,7 +35,7 @@ public record NameFilter(@Nullable Set<String> namespaces, String exact, String 
     return namespaces == null || namespaces.contains(namespace);
   }
 
-  /** Does not check the namespace. */
+  /** Whether the job name passes the exact and substring filters. Does not check the namespace. */
   public boolean matchesName(String name) {
     return (exact.isEmpty() || exact.equals(name))
         && (search.isEmpty() || name.toLowerCase(Locale.ROOT).contains(search));

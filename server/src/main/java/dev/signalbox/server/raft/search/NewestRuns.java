@@ -24,7 +24,7 @@ public final class NewestRuns {
     return found.size() < limit ? 0 : found.firstKey();
   }
 
-  /** A later row of the same run replaces the earlier one. */
+  /** Adds the run if it is among the newest so far. Adding the same run again replaces its row. */
   public void add(RunRow run) {
     if (run.id() < beforeId && run.id() >= aboveId()) {
       found.put(run.id(), run);

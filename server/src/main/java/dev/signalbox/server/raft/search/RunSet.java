@@ -19,7 +19,8 @@ public interface RunSet {
 
       @Override
       public void collect(RunFilter filter, NewestRuns into) {
-        // A lineage graph asks for each of thousands of jobs, so the cheapest check comes first.
+        // Compares the job name before the full filter, because it is cheaper, and building a data
+        // lineage graph calls this for each of thousands of jobs.
         String name = filter.names().exact();
         for (RunRow row : rows.reversed()) {
           if ((name.isEmpty() || name.equals(row.name())) && filter.matches(row)) {

@@ -33,7 +33,10 @@ public final class AuditLog implements AutoCloseable {
   private static final long COPY_MS = 1_000;
   private static final long BUFFER_BYTES_MAX = 32L * 1024 * 1024;
 
-  /** How long deletion pauses after the wall clock has jumped. */
+  /**
+   * How long the deletion of expired audit entries pauses after the wall clock has jumped, in case
+   * the new time is wrong.
+   */
   private static final Duration CLOCK_DOUBT = Duration.ofDays(7);
 
   private final Path dir;
@@ -77,7 +80,8 @@ public final class AuditLog implements AutoCloseable {
   private Optional<String> namespaceOfRun(String run) {
     OptionalLong number = RunId.parse(run);
     if (number.isEmpty()) {
-      // A job's name stands for its latest run.
+      // Not a run id. Clients may give a job's name to mean its latest run, and that name includes
+      // the namespace.
       return Optional.of(run).filter(FullName::is).map(FullName::namespace);
     }
     try {
@@ -134,11 +138,15 @@ public final class AuditLog implements AutoCloseable {
     return store.expire((nowMs - AuditSettings.of(settings.now()).retentionMs()) * 1_000);
   }
 
-  /** Returns whether everything is written. The writer logs a failure. */
+  /**
+   * Writes the queued audit entries to disk, and returns false if that fails, which the writer
+   * logs.
+   * @param withRepeats whether to also write the counts of repeated calls that are not yet due
+   */
   private boolean flush(boolean withRepeats) {
     try {
       if (withRepeats) {
-        writer.flush(); // Flushing a batch call can add to the repeat counts.
+        writer.flush(); // First, since queued batch calls can add repeated denials to count.
       }
       recorder.queueRepeats(withRepeats);
       writer.flush();

@@ -17,7 +17,9 @@ import java.util.OptionalLong;
  * @param after the last timestamp of the previous page, in microseconds
  */
 record AuditQuery(ListAuditRequest filter, OptionalLong after, int size) {
-  /** Bounds the time of a call whose filters rarely match together. */
+  /**
+   * The most rows scanned for one page. Bounds the query's time when few rows match all filters.
+   */
   static final int SCANNED_ROWS_MAX = 200_000;
 
   private static final int PAGE_BYTES_MAX = 2 * 1024 * 1024;

@@ -210,7 +210,8 @@ final class AuditStore implements AutoCloseable {
       Connection connection = writer;
       return work.on(connection == null ? openWriter() : connection);
     } catch (SQLException e) {
-      // Closing rolls back. The next use opens the file again, and reads the positions from it.
+      // Closing the connection rolls back the transaction. The next write reopens the database, and
+      // reloads the last stored sequence numbers.
       closeWriter();
       throw failure(e);
     } finally {

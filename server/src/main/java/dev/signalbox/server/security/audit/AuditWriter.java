@@ -85,7 +85,10 @@ final class AuditWriter {
     }
   }
 
-  /** Whether the queue can hold a large call, and still has room for many small ones. */
+  /**
+   * Whether the queue stays under half full with this many more bytes. The other half is left for
+   * small audit entries.
+   */
   boolean hasRoom(long bytes) {
     return queuedBytes.get() + bytes < bytesMax / 2;
   }
@@ -128,7 +131,10 @@ final class AuditWriter {
     }
   }
 
-  /** The id is fixed here, so that repeating a write with an unknown outcome adds nothing twice. */
+  /**
+   * Assigns the entry's id and adds it to the backlog. The id stays the same when a failed write is
+   * retried, so the entry is never stored twice.
+   */
   private void append(AuditEntry entry) {
     AuditEntry numbered =
         entry.toBuilder().setServer(server).setId(AuditStore.id(origin, ++sequence)).build();

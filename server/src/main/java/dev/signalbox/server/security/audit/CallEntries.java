@@ -54,7 +54,8 @@ record CallEntries(Function<String, Optional<String>> namespaceOfRun) {
     if (results.isEmpty()) {
       return List.of(entry(call, base, request, response, call.resource(request)));
     }
-    // A request that is nothing but a list has one result for each of its items.
+    // If the request's only field is a list, each of its items is paired with one result and gets
+    // its own audit entry.
     List<Message> items =
         request != null && request.getDescriptorForType().getFields().size() == 1
             ? firstList(request)
@@ -95,7 +96,8 @@ record CallEntries(Function<String, Optional<String>> namespaceOfRun) {
   }
 
   private static AuditEntry item(AuditEntry base, Message result, int index) {
-    // Distinct times keep the items in order, and let a page end between them.
+    // Offsets each batch item's timestamp by its index, in microseconds. Audit listings sort and
+    // paginate by timestamp, so this keeps the items in order and lets a page end between them.
     var entry = base.toBuilder().setTime(AuditTimes.timestamp(AuditTimes.micros(base) + index));
     Object error = field(result, "error").orElse("");
     String code = error instanceof Error known ? known.getCode() : error.toString();
@@ -126,7 +128,10 @@ record CallEntries(Function<String, Optional<String>> namespaceOfRun) {
         .build();
   }
 
-  /** Derives the namespace from the resource, because aggregated denials have no request. */
+  /**
+   * Sets the entry's namespace from its resource name. Used for entries that count repeated calls,
+   * whose requests are no longer available.
+   */
   AuditEntry withNamespace(AuditEntry entry) {
     String[] parts = entry.getResource().split("/", 2);
     if (parts.length == 1
@@ -155,8 +160,8 @@ record CallEntries(Function<String, Optional<String>> namespaceOfRun) {
   private Optional<String> namespace(
       Resource resource, @Nullable Message request, Map<String, String> details) {
     List<String> names = resource.names();
-    // The request's name is not reliable here: a job document may set its own namespace, and a
-    // retry uses that of the original run.
+    // For these requests, the job name does not reliably give the namespace: a job document may set
+    // its own, and a retry uses that of the original run.
     boolean indirect =
         request != null
             && !details.containsKey("response.action")

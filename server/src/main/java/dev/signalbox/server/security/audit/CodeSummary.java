@@ -37,7 +37,10 @@ import java.util.stream.Stream;
 final class CodeSummary {
   private static final int TASKS_MAX = 10;
 
-  /** Limits the work for a submission, which may be on an event loop. */
+  /**
+   * The most SQL characters that are parsed for an audit entry, because parsing may run on a
+   * network event loop.
+   */
   private static final int SQL_CHARS_MAX = 16 * 1024;
 
   private static final Pattern PROGRAM = Pattern.compile("[\\w./+-]{1,100}");
@@ -136,7 +139,8 @@ final class CodeSummary {
             .map(token -> SQL_VERBS.contains(token.upper()) ? token.upper() : "other")
             .distinct()
             .collect(Collectors.joining(","));
-    // On the default data source, the names of datasets are those of the tables.
+    // Wraps the SQL in a dummy job to find the tables that it reads and writes. Uses the default
+    // data source, because the reported dataset names are then plain table names.
     JobSpec job = JobSpec.of("sql", TaskSpec.of("sql", new Action.Sql(text, Datasource.DEFAULT)));
     DatasetUse tables =
         JobTables.addTo(job, _ -> dialect, _ -> "").tasks().getFirst().get(TaskOption.TABLES);

@@ -32,7 +32,10 @@ final class Details {
   private static final Pattern DATABASE_URL = Pattern.compile("(?<!http|https|s3)://");
   private static final Pattern TOKEN = Pattern.compile("sb[t1]_[\\w-]{24}");
 
-  /** For requests with at most this many fields, false and 0 ("no limit") are recorded too. */
+  /**
+   * For requests with at most this many fields, the audit entry also records fields that are false
+   * or 0, because 0 can be meaningful, as in "no limit".
+   */
   private static final int SMALL_REQUEST_FIELDS = 3;
 
   private static final Set<String> REQUEST_TEXT =

@@ -79,7 +79,10 @@ final class Recorder implements CallObserver {
         && !call.caller().grants().isEmpty();
   }
 
-  /** A read that fails or is cancelled may have sent data before, so it counts too. */
+  /**
+   * Audits a read call. Failed and cancelled reads are recorded too, because they may already have
+   * sent data.
+   */
   private void read(Dispatcher.Call call) {
     boolean ok = call.outcome() == Status.Code.OK || call.outcome() == Status.Code.CANCELLED;
     AuditEntry entry =
@@ -116,7 +119,8 @@ final class Recorder implements CallObserver {
           && CallEntries.field(request, "offset").isEmpty()
           && CallEntries.field(request, "data").isPresent();
     }
-    // A call that was never admitted, as while the server starts, has no known author or effect.
+    // A public call is audited only if it is a login. Other calls are audited only if the caller
+    // was identified: one that was rejected before that, as during startup, had no effect.
     return call.kind() == CallKind.PUBLIC
         ? CallEntries.login(call.response()).isPresent()
         : !call.caller().equals(Caller.NOBODY);
@@ -156,13 +160,18 @@ final class Recorder implements CallObserver {
     if (writer.hasRoom(bytes)) {
       writer.offer(() -> describe(entries, call, base), bytes);
     } else {
-      // Build the entries now, as they use less memory than the call. Skip disk lookups here.
+      // The audit queue has no room for the whole request and response, so the smaller audit
+      // entries are built now. This thread must not block, so runs' namespaces are not looked up on
+      // disk.
       List<AuditEntry> described = describe(new CallEntries(_ -> Optional.empty()), call, base);
       described.forEach(entry -> writer.offer(() -> List.of(entry), entry.getSerializedSize()));
     }
   }
 
-  /** The denied items of a batch are aggregated like denied calls. */
+  /**
+   * Builds a call's audit entries. Repeated denials of batch items are only counted, as repeated
+   * denials of whole calls are.
+   */
   private List<AuditEntry> describe(CallEntries source, Dispatcher.Call call, AuditEntry base) {
     List<AuditEntry> all = source.of(call, base);
     return base.getOutcome().equals(CallEntries.DENIED)
@@ -173,7 +182,10 @@ final class Recorder implements CallObserver {
             .toList();
   }
 
-  /** Reads the headers, which are gone once an HTTP call has ended. */
+  /**
+   * Starts an audit entry with the call's time, caller and addresses. This cannot be deferred,
+   * because it reads request headers, which are gone once an HTTP call has ended.
+   */
   private AuditEntry.Builder base(Dispatcher.Call call) {
     InetAddress peer = call.arrival().connection().remote().getAddress();
     InetAddress client = addresses.of(call.arrival());
@@ -188,7 +200,10 @@ final class Recorder implements CallObserver {
         .setCount(1);
   }
 
-  /** Strips our package prefixes, and limits the length, because clients choose relayed names. */
+  /**
+   * The operation's name for an audit entry, without our package prefix. It is truncated, because a
+   * client can send any method name to a proxied service.
+   */
   static String operation(String name) {
     for (String prefix : List.of(OWN_PACKAGE, MEMBERS_PACKAGE)) {
       if (name.startsWith(prefix)) {

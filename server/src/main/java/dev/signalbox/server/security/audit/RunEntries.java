@@ -26,7 +26,8 @@ public record RunEntries(AuditLog log) implements ExecutionObserver {
       return decision;
     }
     String job = submission.spec().name();
-    // Build the entry now, because the callback runs on the thread that applies the log.
+    // Builds the audit entry now, to keep that work out of the callback below, which runs on the
+    // thread that applies the Raft log.
     AuditEntry.Builder entry =
         entry("Run/Execute", caller, FullName.namespace(job))
             .putAllDetails(CodeSummary.of(submission));
@@ -64,8 +65,9 @@ public record RunEntries(AuditLog log) implements ExecutionObserver {
   }
 
   /**
-   * Audits the secrets sent to a worker. The entry goes to the secrets' namespace, which may differ
-   * from the run's for a nested job.
+   * Audits the secrets sent to a worker for a task. The entry belongs to the secrets' namespace.
+   * That differs from the run's if the task is part of another namespace's job that this run
+   * includes.
    */
   public void handedOver(WorkerId worker, WorkerPort.Held attempt) {
     TaskSecrets secrets = attempt.secrets();

@@ -62,7 +62,8 @@ public record AuthService(AuthStore store, ClusterAdmin admin, NodeSecurity node
         throw AuthErrors.conflict(
             "the cluster already has another CA; use: signalbox auth ca replace");
       }
-      // A set-up script that runs again with its old file must not undo a renewal.
+      // Adopts the given CA certificate only if it expires later than the stored one. A setup
+      // script that reruns "auth init" with an old file must not undo a renewal.
       if (expiry(fresh).isAfter(expiry(stored))) {
         var _ = new CaService(store, admin, node).renew(fresh.certificate());
       }
@@ -92,7 +93,8 @@ public record AuthService(AuthStore store, ClusterAdmin admin, NodeSecurity node
       var policies = new PolicyService(store);
       policies.admitNamespacesInUse();
       store.update(Authority.KIND, "", found -> found.map(Authority::enforce));
-      // Repeat this for runs that were submitted in the meantime.
+      // Called again, so that namespaces first used between the call above and enforcement also get
+      // a policy.
       policies.admitNamespacesInUse();
     }
     node.follow(store.now());

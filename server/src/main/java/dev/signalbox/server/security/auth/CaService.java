@@ -97,7 +97,8 @@ record CaService(AuthStore store, ClusterAdmin admin, NodeSecurity node) {
                   status.getPendingNodesCount(),
                   status.getPendingBootstrapsCount()));
     }
-    // Revoke the old CA's tokens, or a holder could keep using one by editing the CA id in it.
+    // Revokes the tokens issued under former CAs. Retiring a CA is not enough, because a holder
+    // could replace the CA id in the token's text with the new one.
     tokens.forEach(new Tokens(store)::revoke);
     return ca.retired();
   }

@@ -36,7 +36,8 @@ public final class ClusterAuthenticator implements Authenticator {
   private final TokenCodec runTokens;
   private final SqlFlowJobIds jobIds;
 
-  // Lazy, so that a single server never initializes the cryptography for these keys.
+  // The shared key that authenticates servers. Created lazily, so that a single server never
+  // initializes the cryptography for it.
   private final Supplier<MemberKey> ofServers;
   private final Supplier<MemberKey> ofWorkers;
 
@@ -103,7 +104,8 @@ public final class ClusterAuthenticator implements Authenticator {
       // Workers use their certificates on the public API to transfer files.
       return nodes.identify(arrival.connection(), mayBlock);
     }
-    // Until credentials are required, a header that is meant for a proxy is no error.
+    // While authentication is not enforced, a call without a Signalbox token is anonymous. Any
+    // other Authorization header is ignored, because it may be meant for a proxy.
     if (!enforced()
         && (nodes.node().certified().isEmpty() || token.filter(Credential::looksLike).isEmpty())) {
       return Optional.of(Caller.ANONYMOUS);

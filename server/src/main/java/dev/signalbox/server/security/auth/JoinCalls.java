@@ -36,7 +36,9 @@ public final class JoinCalls {
   private final Consumer<NodeIdentity> admitted;
 
   /**
-   * @param admitted prepares the state for a new server, before that server receives it
+   * Creates the handlers.
+   * @param admitted called for each new server before it starts replicating, to store the secret
+   * encryption keys for it in the replicated state
    */
   public JoinCalls(
       Cluster cluster,

@@ -79,14 +79,17 @@ final class LocalPeers {
     return table
         .filter(line -> line.contains(port))
         .map(line -> line.strip().split(" +", -1))
-        // A closed socket has no inode, and Linux then reports root as its owner.
+        // Skips closed sockets (inode 0), because Linux reports root as their owner.
         .filter(columns -> !columns[INODE_COLUMN].equals("0"))
         .filter(columns -> address(columns[1]).equals(client) && address(columns[2]).equals(server))
         .map(columns -> columns[UID_COLUMN])
         .findFirst();
   }
 
-  /** An address is printed as 32-bit words in the machine's byte order. */
+  /**
+   * Parses an address from /proc/net/tcp, which prints it as hexadecimal 32-bit words in the
+   * machine's byte order.
+   */
   private static InetSocketAddress address(String column) {
     int colon = column.indexOf(':');
     ByteBuffer bytes = ByteBuffer.allocate(colon / 2).order(ByteOrder.nativeOrder());

@@ -31,7 +31,8 @@ public record NodeCheck(AuthStore store, NodeSecurity node, Supplier<Optional<St
   private record Verified(NodeName name, String publicKey) {}
 
   /**
-   * Returns empty if the node may be newer than this server's state and blocking is not allowed.
+   * Identifies a server or worker by its connection's certificate. Returns empty if it is not in
+   * this server's state, and {@code mayBlock} forbids catching up with the leader to check again.
    */
   Optional<Caller> identify(PeerConnection connection, boolean mayBlock) {
     Verified peer =
@@ -63,7 +64,10 @@ public record NodeCheck(AuthStore store, NodeSecurity node, Supplier<Optional<St
             name.server() ? Caller.Kind.SERVER : Caller.Kind.WORKER, name.id(), "", Grants.NONE));
   }
 
-  /** A new or lagging server must accept a leader that is not in its state yet. */
+  /**
+   * Whether to accept a server that is not registered in this server's state. A new or lagging
+   * server must accept the leader, or any server while it knows no leader, in order to catch up.
+   */
   private boolean mayBeUnknown(NodeName name) {
     return name.server() && leader.get().map(name.id()::equals).orElse(true);
   }

@@ -123,7 +123,10 @@ public final class NodeSecurity {
     }
   }
 
-  /** Ignores CAs that are expired or not newer than the one on disk, as a log replay produces. */
+  /**
+   * Whether the CA in the replicated state should replace the one on disk. Replaying the Raft log
+   * passes through old and expired CAs, which must be ignored.
+   */
   private boolean isNewer(Authority authority, Instant now) {
     return certified
         .map(
@@ -149,7 +152,8 @@ public final class NodeSecurity {
     try {
       files.saveServerIdentity(identity);
     } catch (IOException e) {
-      // A full disk must not prevent a renewal.
+      // Uses the new certificate even though it was not saved, so that a full disk cannot prevent a
+      // renewal.
       LOG.warn("event=certificate-not-saved reason=\"{}\"", e.getMessage());
     }
     LOG.info(

@@ -71,8 +71,8 @@ public record PolicyService(AuthStore store) {
   }
 
   /**
-   * If the namespace runs as the server's OS user, stores "any" as an empty list, which older
-   * feature levels support.
+   * Converts a policy's allow list for storage. For a namespace that runs as the server's OS user,
+   * a list with the wildcard becomes an empty list, which older feature levels can store.
    */
   private static List<String> emptyForAny(List<String> given, boolean server) {
     return server && given.contains(NamespacePolicy.ANY) ? List.of() : given;
@@ -100,8 +100,9 @@ public record PolicyService(AuthStore store) {
   }
 
   /**
-   * Defaults to a private umask only when a namespace first gets its own OS user, because its
-   * existing jobs may rely on sharing files.
+   * Chooses a policy's umask. If none is given, a namespace that first gets its own OS user gets a
+   * private one. A namespace that already has its own user keeps its umask, because its jobs may
+   * rely on sharing files.
    */
   private String umask(NamespacePolicy given, NamespacePolicy before) {
     if (!given.umask().isEmpty()

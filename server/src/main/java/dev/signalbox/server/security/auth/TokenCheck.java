@@ -53,7 +53,10 @@ record TokenCheck(AuthStore store, NodeSecurity node) {
     return token.map(this::holder);
   }
 
-  /** Also checks the state, which gets a new CA shortly before this server's disk does. */
+  /**
+   * Whether the CA id in a token is trusted by this cluster. Also checks the replicated state,
+   * which gets a new CA shortly before this server's disk does.
+   */
   private boolean isTrusted(String ca) {
     return node.certified().map(own -> own.trustedIds().contains(ca)).orElse(true)
         || store.now().authority().map(Tokens::clusterOf).filter(ca::equals).isPresent();

@@ -58,7 +58,10 @@ public record TokenService(Tokens tokens) {
                     .build());
   }
 
-  /** The dispatcher has verified the token, unless the cluster still admits anonymous calls. */
+  /**
+   * Confirms a login by returning the caller's identity; the dispatcher has already verified the
+   * token. Rejects anonymous callers, who get this far while authentication is not enforced.
+   */
   private TokenInfo login(Caller caller) {
     if (caller.kind() != Caller.Kind.USER) {
       var _ = tokens.store().authority();

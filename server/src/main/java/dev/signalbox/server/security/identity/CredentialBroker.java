@@ -91,7 +91,8 @@ public final class CredentialBroker {
    */
   public Credentials.Result read(
       AttemptKey key, boolean withSecrets, Predicate<WorkerId> isCaller) {
-    // A stale state could have an attempt that has ended, or a key that was revoked.
+    // Catches up with the leader first. With stale state, this server could issue credentials to an
+    // attempt that has ended, or sign them with a revoked key.
     if (!replica.barrier().await()) {
       return new Credentials.Unavailable(
           "its credentials need a leader, which its server cannot reach");
@@ -210,7 +211,10 @@ public final class CredentialBroker {
     return rules.dataSources().open(rules.secrets().open(subject.secrets()).with(values));
   }
 
-  /** Each path is read once, so that its fields, such as a user and a password, belong together. */
+  /**
+   * Reads an attempt's secrets from an external store. Each path is read only once, so that its
+   * fields, such as a user and a password, come from the same version of the secret.
+   */
   private Map<String, String> read(
       Subject subject, SecretStore store, Map<String, SecretLocation> secrets) {
     SigningKeys.Token token = issue(subject, store.audience());

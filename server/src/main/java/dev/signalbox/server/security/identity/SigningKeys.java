@@ -73,7 +73,10 @@ final class SigningKeys {
     }
   }
 
-  /** Empty while this server cannot decrypt the key. */
+  /**
+   * Signs an identity token (JWT) for a task. Returns empty while this server cannot decrypt the
+   * signing key.
+   */
   Optional<Token> sign(IdentityIssuer issuer, TaskClaims task, String audience, Instant now) {
     IdentityIssuer.Key key = issuer.keys().current();
     Optional<String> secret = seal.open(key.sealedPrivateKey());
@@ -93,7 +96,8 @@ final class SigningKeys {
             .notBeforeTime(issued)
             .expirationTime(Date.from(expires));
     task.claims().forEach(claims::claim);
-    // Build the header from exact text, because output masking recognizes tokens by this prefix.
+    // Builds the JWT header from fixed text, so that all tokens start with the same prefix. Workers
+    // rely on it to mask tokens in task output.
     String header = Identity.HEADER_START + key.id().substring(ID_START.length()) + "\"}";
     try {
       SignedJWT token = new SignedJWT(JWSHeader.parse(Base64URL.encode(header)), claims.build());

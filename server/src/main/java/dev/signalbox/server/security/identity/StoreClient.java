@@ -75,7 +75,7 @@ public interface StoreClient {
     try {
       value = JSON.readTree(secret).path(name);
     } catch (JsonProcessingException e) {
-      // The parser's message would quote the secret.
+      // Discards the JSON parser's exception, because its message would quote the secret.
       throw StoreException.rejected("the secret is not JSON, so it has no fields");
     }
     if (value.isMissingNode() || value.isNull()) {

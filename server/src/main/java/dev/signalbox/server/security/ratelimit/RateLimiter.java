@@ -90,7 +90,11 @@ public final class RateLimiter implements Throttle, CallObserver {
     return items;
   }
 
-  /** Known tokens skip this check, so they still work from a rate-limited address. */
+  /**
+   * Rejects an unknown token without asking the leader, if the client's address has had too many
+   * authentication failures. Tokens that this server knows skip this check, so they still work from
+   * that address.
+   */
   @Override
   public void beforeLookup(Dispatcher.Call call) {
     long waitNs = ofFailures(call).map(buckets::waitNs).orElse(0L);
@@ -135,7 +139,10 @@ public final class RateLimiter implements Throttle, CallObserver {
         : Optional.of(new Buckets.Key(budget, network(call), rate));
   }
 
-  /** An IPv6 host can use any address of its /64 network. */
+  /**
+   * The client's address as a rate limit key. IPv6 addresses are reduced to their /64 prefix,
+   * because one host can use any address in it.
+   */
   private String network(Dispatcher.Call call) {
     InetAddress address = addresses.of(call.arrival());
     return address instanceof Inet6Address
@@ -180,7 +187,9 @@ public final class RateLimiter implements Throttle, CallObserver {
         || caller.tokenId().equals(NodeSecurity.OWNER_ID)) {
       return true;
     }
-    // Exempt calls that undo a bad limit or stop abuse. The CLI calls GetServerInfo first.
+    // Cluster admins are not rate limited when they manage limits or revoke tokens, so that they
+    // can undo a bad limit or stop abuse. GetServerInfo is exempt too, because the CLI calls it
+    // before those.
     String name = call.operation().name();
     return (name.startsWith("signalbox.v1.RateLimits/")
             || name.equals("signalbox.v1.Signalbox/GetServerInfo")

@@ -42,7 +42,10 @@ public final class KeyRotation {
   private final Group group;
   private final String self;
 
-  /** The values and key ring last found to need no re-encryption. Used by one thread only. */
+  /**
+   * The stored secrets and key ring at the last scan that found nothing to re-encrypt. Scans are
+   * skipped until either changes. Used by one thread only.
+   */
   private List<Object> finished = List.of();
 
   public KeyRotation(SecretKeys keys, AuthStore store, Group group, String self) {
@@ -99,7 +102,10 @@ public final class KeyRotation {
         .filter(identity -> !identity.revoked());
   }
 
-  /** Gives a server the keys, unless it has them or they were never rotated. Blocks. */
+  /**
+   * Stores the keys for secrets in the replicated state, encrypted with this server identity's
+   * public key. Does nothing if they are already stored for it, or no key was ever rotated. Blocks.
+   */
   public void share(NodeIdentity server) {
     String publicKey = server.publicKey();
     if (keys.ring().filter(ring -> !ring.envelopes().containsKey(publicKey)).isPresent()) {
@@ -123,7 +129,8 @@ public final class KeyRotation {
     if (ring.isEmpty() || keys.open(ring.get()).isEmpty() || group.leader().isEmpty()) {
       return;
     }
-    // Every server shares the keys, because the leader itself may lack them.
+    // Followers also distribute the encryption keys to servers that lack them, because the leader
+    // may be one of those.
     servers().toList().forEach(this::share);
     SharedValues values = store.replica().values();
     List<Object> seen = List.of(values, ring.get());

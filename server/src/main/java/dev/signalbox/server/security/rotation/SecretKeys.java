@@ -45,7 +45,10 @@ public final class SecretKeys implements SecretSeal.Keys {
     this.files = new TlsDirectory(dataDir);
   }
 
-  /** Must be called before the log is replayed. */
+  /**
+   * Sets the replicated state from which the keys are read. Must be called before the Raft log is
+   * replayed.
+   */
   public void follow(Supplier<AuthState> replicated) {
     state = replicated;
   }

@@ -66,7 +66,9 @@ public record DataSourceService(
   DataSource set(Caller caller, SetDataSourceRequest request) {
     String name = editable(caller, request.getName());
     if (configured.isKnown(FullName.name(name))) {
-      // Forbid shadowing: a namespace without its own source would silently get the shared one.
+      // A namespace's data source must not have the name of a server-wide one. Otherwise the same
+      // name would silently select the server-wide database wherever the namespace's own is
+      // missing.
       throw invalid(
           "all namespaces share the data source "
               + Quoting.quote(FullName.name(name))

@@ -241,7 +241,8 @@ public record LimitService(ReplicatedState replica, Proposals proposals) {
               throw rejected(problem.toString());
             });
     if (name.equals(JobSpec.QUEUE_DEFAULT)) {
-      // All namespaces share the default queue.
+      // All namespaces share the default queue, so changing it needs the editor role in all of
+      // them.
       caller.require(Role.EDITOR, Grants.EVERY);
     }
     Roles.require(caller, Role.EDITOR, name);

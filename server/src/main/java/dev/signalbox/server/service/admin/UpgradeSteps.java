@@ -32,7 +32,10 @@ import java.util.stream.Stream;
 final class UpgradeSteps {
   private static final int SUBJECTS_MAX = 100;
 
-  /** Garbage collectors report slightly different sizes for the same -Xmx. */
+  /**
+   * A server's heap counts as equal to the largest if it is at least this fraction of it, because
+   * garbage collectors report slightly different sizes for the same -Xmx.
+   */
   private static final double EQUAL_HEAP_RATIO = 0.85;
 
   private final ClusterInfo cluster;
@@ -144,8 +147,9 @@ final class UpgradeSteps {
         "The smaller heaps of these servers limit the state budget to %s instead of %s"
             .formatted(smallest, ByteSizes.text(budgets.getMax())),
         "Restart them with the same -Xmx in SIGNALBOX_SERVER_OPTS as the others.");
-    // Below feature level 5 the state has no size limit, so estimate it. A namespace may use 4/5 of
-    // what the others leave, and gets a warning at 3/4 of that.
+    // Predicts which namespaces will be near their size limit once feature level 5 introduces it. A
+    // namespace may use 4/5 of the space that the others leave, and gets a warning at 3/4 of that,
+    // hence 3/5 below.
     StateBudget used = state.budget();
     long freeBytes = budgets.getMin() - used.clusterBytes();
     addFor(

@@ -24,7 +24,10 @@ import java.util.function.LongSupplier;
  * message stays pending until its receiver accepts it, so a new leader resends it.
  */
 public final class AlertSender {
-  /** The limit per channel. Beyond it, the oldest partly delivered e-mail is dropped. */
+  /**
+   * The most unfinished deliveries per alert channel. Beyond it, the oldest e-mail that reached
+   * only some recipients is no longer retried.
+   */
   private static final int DELIVERIES_MAX = 100;
 
   public interface Port {
@@ -64,7 +67,9 @@ public final class AlertSender {
 
   /** Records this server's channels in the state if it leads. Completes when they are applied. */
   public CompletableFuture<Boolean> configure() {
-    // A server that joined without an alert configuration must not erase pending alerts.
+    // In a cluster, a leader without configured channels leaves the replicated ones alone. It may
+    // have joined without the alert configuration, and removing the channels would erase their
+    // pending alerts.
     boolean decides = replica.leads() && (!channels.isEmpty() || replica.alone());
     List<AlertChannel> wanted = channels.stream().map(each -> each.at(replica.level())).toList();
     if (decides && !replica.alerts().channels().equals(wanted) && configuring.isDone()) {
@@ -78,7 +83,10 @@ public final class AlertSender {
     return configuring;
   }
 
-  /** Called a few times a second, by one thread; never waits. */
+  /**
+   * Starts the alert deliveries that are due. Called a few times a second by one thread; never
+   * blocks.
+   */
   public void round() {
     var _ = configure();
     for (Outbox box : replica.alerts().outboxes()) {
@@ -105,7 +113,9 @@ public final class AlertSender {
       long nowNs = nanos.getAsLong();
       Optional<Outbox> box = owed();
       long owed = box.map(each -> each.owed().number()).orElse(0L);
-      // Only this server tracks partly delivered e-mails, so keep them when leadership moves.
+      // Forgets deliveries that are no longer pending, except e-mails that reached only some
+      // recipients. Only this server knows the remaining recipients, so it keeps retrying even
+      // after it loses leadership.
       deliveries.entrySet().removeIf(each -> each.getKey() != owed && !each.getValue().isPartial());
       if (box.isPresent() && !deliveries.containsKey(owed)) {
         if (deliveries.size() >= DELIVERIES_MAX) {
@@ -151,8 +161,9 @@ public final class AlertSender {
       if (delivery == null) {
         return Optional.empty();
       }
-      // A partly delivered e-mail stays pending, to survive a restart, until another alert is
-      // waiting.
+      // An e-mail that reached only some recipients stays pending in the replicated state, to
+      // survive a restart. Once another alert is waiting, it is reported as sent so that it does
+      // not block the channel.
       if (delivery.isPartial() && !box.gathering().isEmpty()) {
         return Optional.of(new AlertCommand.AlertTried(name, number, ""));
       }

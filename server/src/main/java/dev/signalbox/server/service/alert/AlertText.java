@@ -134,14 +134,17 @@ final class AlertText {
   }
 
   /**
-   * The URL, if a line of a message is a link. Users' text cannot imitate one, because it never
-   * starts a line.
+   * Returns the URL if this line of an alert's text is a link that this class generated.
+   * User-supplied text cannot imitate one, because it never starts a line.
    */
   static Optional<String> link(String line) {
     return line.startsWith(INDENT + "http") ? Optional.of(line.strip()) : Optional.empty();
   }
 
-  /** A line break in a detail could pass for another incident, or start a Markdown block. */
+  /**
+   * Truncates text and replaces its line breaks and control characters. In an alert, a new line
+   * could look like another incident, or start a Markdown block.
+   */
   private static String oneLine(String text, int charsMax) {
     return Bounds.cut(text, charsMax).replaceAll("\\p{Cc}|\\R", " ");
   }

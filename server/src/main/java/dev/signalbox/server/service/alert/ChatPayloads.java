@@ -52,7 +52,10 @@ final class ChatPayloads {
         "flags", DISCORD_SUPPRESS_EMBEDS);
   }
 
-  /** A link in a code block cannot be clicked, so the links follow it. */
+  /**
+   * Formats an alert for Discord as a code block. Links are moved below the block, because they are
+   * not clickable inside it.
+   */
   private static String discordText(String text) {
     String rest =
         text.lines()
@@ -88,7 +91,10 @@ final class ChatPayloads {
     return Map.of("type", "message", "attachments", List.of(attachment));
   }
 
-  /** Unlike a TextBlock, a TextRun does not render Markdown. */
+  /**
+   * Formats one line for a Microsoft Teams card. Uses a TextRun because, unlike a TextBlock, it
+   * does not render Markdown in the alert's text.
+   */
   private static Map<String, Object> teamsLine(String line) {
     Map<String, Object> run = new LinkedHashMap<>(Map.of("type", "TextRun", "text", line));
     AlertText.link(line)

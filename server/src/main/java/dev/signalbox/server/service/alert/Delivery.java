@@ -93,7 +93,9 @@ final class Delivery {
       case FORBIDDEN -> withoutDetails = rejected || !withoutDetails;
       case REJECTED -> rejected(mayDrop);
     }
-    // If no recipient was accepted, retry all: even a permanent error suggests misconfiguration.
+    // Narrows the retry to the pending recipients only if some recipient has the message. Otherwise
+    // all are retried, even permanently rejected ones, because the cause is probably a
+    // misconfiguration.
     if (accepted && !finished) {
       keep(answer.pending(), nowNs);
     }

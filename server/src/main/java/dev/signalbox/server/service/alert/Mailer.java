@@ -96,7 +96,8 @@ final class Mailer {
       try {
         transport.close();
       } catch (MessagingException e) {
-        // The reply to DATA has decided the result. A retry now would send a duplicate.
+        // Ignores a failure to close the SMTP connection. The mail has already been accepted or
+        // rejected, and a retry could send a duplicate.
         LOG.debug("event=smtp-quit-failed reason=\"{}\"", reason(e));
       }
     }

@@ -46,7 +46,10 @@ public final class Receivers {
   private static final int ANSWER_BYTES_MAX = 300;
   private static final long ANSWER_MS_MAX = 2_000;
 
-  /** RFC 5321, 4.5.3.2.6: a client that gives up earlier causes duplicate messages. */
+  /**
+   * How long to wait for a mail server's reply. Giving up earlier can cause duplicate messages (RFC
+   * 5321, 4.5.3.2.6).
+   */
   private static final Duration SMTP_TIMEOUT = Duration.ofMinutes(10);
 
   private static final int RETRY_AFTER_SECONDS_MAX = 3_600;
@@ -141,7 +144,7 @@ public final class Receivers {
       if (!config.apiKey().isEmpty()) {
         String key = read(config.apiKey());
         if (!key.matches("[!-~]+")) {
-          // The HTTP client's own message would quote the key.
+          // Rejects the API key here, because setHeader's exception would reveal it in its message.
           return Answer.failed("the API key is empty, or has invalid characters", List.of());
         }
         request.setHeader("Authorization", "Bearer " + key);
@@ -199,7 +202,10 @@ public final class Receivers {
     return Duration.ofSeconds((long) Math.ceil(Math.clamp(seconds, 0, RETRY_AFTER_SECONDS_MAX)));
   }
 
-  /** Without "wait", Discord reports success even for a message that it fails to save. */
+  /**
+   * Adds {@code wait=true} to a Discord webhook URL. Without it, Discord reports success even for a
+   * message that it fails to save.
+   */
   private static URI confirmed(URI url) {
     String query = url.getRawQuery();
     return query != null && query.matches("(.*&)?wait=.*")
@@ -250,7 +256,10 @@ public final class Receivers {
         : value;
   }
 
-  /** As in {@code t=1700000000,v1=…}: the HMAC of the time, a dot and the body. */
+  /**
+   * Computes a webhook's signature header, such as {@code t=1700000000,v1=…}. The value of v1 is
+   * the HMAC of the timestamp, a dot and the body.
+   */
   static String signature(String secret, long seconds, byte[] body) {
     if (secret.isEmpty()) {
       throw new IllegalArgumentException("the secret is empty");
@@ -283,7 +292,8 @@ public final class Receivers {
   private synchronized HttpClient client() {
     HttpClient made = http;
     if (made == null) {
-      // Asked to upgrade to HTTP/2, some servers drop the body and answer 200.
+      // Forces HTTP/1.1, because some servers drop the body of a request that offers an upgrade to
+      // HTTP/2, and still answer 200.
       made =
           HttpClient.newBuilder()
               .version(HttpClient.Version.HTTP_1_1)

@@ -25,8 +25,9 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
- * Finds the runs of a job that follow a run, for {@link Repair} and for retries. It reads the
- * history, so it also knows the runs of earlier releases.
+ * Finds a job's runs after a given run, to plan a retry or to tell whether a later run has made up
+ * for a failure ({@link Repair}). It searches the run history, so it also works for runs recorded
+ * by earlier releases.
  */
 public final class LaterRuns {
   /**
@@ -39,7 +40,10 @@ public final class LaterRuns {
 
   private static final int CACHED_MAX = 50_000;
 
-  /** Limits the related retries that are loaded in full to plan a retry. */
+  /**
+   * When a new retry is planned, at most this many other retries of the same original run are
+   * loaded.
+   */
   private static final int FAMILY_MAX = 100;
 
   private final RunHistory history;
@@ -101,7 +105,10 @@ public final class LaterRuns {
     return loaded;
   }
 
-  /** A view for one request, which lists the runs of each job only once. */
+  /**
+   * Creates a lookup for later runs that fixed failed ones. It caches each job's list of runs, so
+   * use it for one request only.
+   */
   public Repairs repairs() {
     return new Repairs();
   }

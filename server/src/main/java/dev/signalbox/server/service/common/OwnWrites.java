@@ -8,8 +8,9 @@ public final class OwnWrites {
   private OwnWrites() {}
 
   /**
-   * Blocks until this server has applied the command. Otherwise the response would be stale, and
-   * SB-NODE-503 would invite the client to repeat a write that has taken effect.
+   * Blocks until this server has applied the caller's write, so that the response includes it. On a
+   * timeout it reports an unknown outcome, because "unavailable" (SB-NODE-503) would invite the
+   * client to repeat a write that has taken effect.
    */
   public static void await(ReplicatedState replica) {
     if (!replica.barrier().await()) {

@@ -36,7 +36,10 @@ public final class Roles {
     return sees(caller, run.spec().name());
   }
 
-  /** A channel that is configured for certain namespaces belongs to them. Others are shared. */
+  /**
+   * Whether the caller may view the alert channel. A channel that is limited to certain namespaces
+   * needs the viewer role in one of them; any other channel is visible to all callers.
+   */
   public static boolean sees(Caller caller, AlertChannel channel) {
     return channel.namespaces().isEmpty()
         || channel.namespaces().stream().anyMatch(each -> seesAudience(caller, each));
@@ -77,7 +80,10 @@ public final class Roles {
     }
   }
 
-  /** Every namespace may use the default queue. */
+  /**
+   * Throws unless the caller has the role in the queue's namespace. The default queue needs no
+   * role, because all namespaces share it.
+   */
   public static void requireQueue(Caller caller, Role role, String queue) {
     if (!queue.equals(JobSpec.QUEUE_DEFAULT)) {
       require(caller, role, queue, "the runs would use the queue " + queue);

@@ -23,7 +23,10 @@ import java.util.Set;
  * view looks like one that does not exist.
  */
 public record RunFinder(ReplicatedState replica, RunHistory history, TokenCodec tokens) {
-  /** Finds a run without checking roles. Catches up first if the token is ahead of this server. */
+  /**
+   * Finds the run that a run token refers to, without checking roles. If the token was issued from
+   * newer state than this server has, catches up with the leader first.
+   */
   public Optional<Run> find(Token token) {
     boolean applied = token.index() <= replica.index();
     Optional<Run> run = history.find(token.run());

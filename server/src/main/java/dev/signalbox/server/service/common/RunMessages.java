@@ -51,7 +51,10 @@ public final class RunMessages {
   /** Above this many attempts in a run, each task lists only its latest ones. */
   private static final int ATTEMPTS_MAX = 5_000;
 
-  /** The default limit of gRPC clients. */
+  /**
+   * The size up to which a response includes the job's definition. By default, gRPC clients reject
+   * larger messages.
+   */
   private static final int RESPONSE_BYTES_MAX = 4 << 20;
 
   private static final int SMALL_TASKS_MAX = 200;
@@ -95,7 +98,8 @@ public final class RunMessages {
   }
 
   /**
-   * Renders the job as submitted, because the run's expanded tasks lack their loops and conditions.
+   * Renders the run's job definition as text. Uses the job as submitted, because in the run's own
+   * copy, loops and conditions have already been expanded into plain tasks.
    */
   private static String definition(Run run) {
     JobSpec job = run.submission().spec();

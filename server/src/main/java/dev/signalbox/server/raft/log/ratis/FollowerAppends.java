@@ -36,7 +36,10 @@ final class FollowerAppends {
     return IOUtils.getFromFuture(appendAndUnlock(request), () -> "an append");
   }
 
-  /** Empty, and without effect, if another thread is appending. */
+  /**
+   * Starts appending the leader's entries without blocking. Returns empty, and does nothing, if
+   * another thread is appending.
+   */
   Optional<CompletableFuture<AppendEntriesReplyProto>> tryAppend(AppendEntriesRequestProto request)
       throws IOException {
     return lock.tryLock() ? Optional.of(appendAndUnlock(request)) : Optional.empty();
@@ -57,9 +60,10 @@ final class FollowerAppends {
   }
 
   /**
-   * Turns a successful reply into a failure in two cases. The entries may be unflushed, if still
-   * queued from when this server was the leader. Or the term has changed: a vote cast during the
-   * append ignored the entries, so the old leader must not count them either.
+   * Fails a successful append reply if the leader must not count it towards a commit. One case is
+   * that the entries are not on disk yet, because their write is still queued from when this server
+   * was the leader. The other is that the term changed during the append, so this server may have
+   * voted without considering these entries.
    */
   private AppendEntriesReplyProto verified(
       AppendEntriesRequestProto request, AppendEntriesReplyProto reply) {

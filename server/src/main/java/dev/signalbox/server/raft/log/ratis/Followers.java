@@ -28,7 +28,10 @@ final class Followers {
   static final Executor AFTER_NOTICE_DELAY =
       CompletableFuture.delayedExecutor(10, TimeUnit.MILLISECONDS, Runnable::run);
 
-  /** How long after its last snapshot chunk a follower has to fetch the entries that follow. */
+  /**
+   * How long after sending a snapshot chunk the leader retains the log entries after that snapshot,
+   * so that the follower can catch up.
+   */
   private static final long CATCH_UP_NS = TimeUnit.SECONDS.toNanos(30);
 
   private record Transfer(long snapshotIndex, long lastChunkNs) {}
@@ -70,8 +73,9 @@ final class Followers {
   }
 
   /**
-   * The last entry that may be purged. A follower needs the log from the snapshot that it is
-   * receiving. Otherwise a slow transfer under load would be followed by another, indefinitely.
+   * The last log index that may be purged. Entries after a snapshot that is being sent are
+   * retained. Otherwise, under load, the follower would need a new snapshot each time it finished
+   * receiving one.
    */
   long purgeLimit() {
     transfers.values().removeIf(each -> System.nanoTime() - each.lastChunkNs > CATCH_UP_NS);
@@ -109,7 +113,8 @@ final class Followers {
   CompletionStage<Void> confirmLeadership(long term, long commitIndex) {
     CompletionStage<Void> confirmed = checks.start(term, commitIndex);
     announce(commitIndex);
-    // A reader waits for its server to reach the applied index, so announce that commit now.
+    // Once leadership is confirmed, sends the commit index to the followers at once, because a read
+    // on a follower waits until it has applied as much as the leader.
     return confirmed.thenRun(() -> appenders.values().forEach(this::announceCommitted));
   }
 
@@ -173,8 +178,9 @@ final class Followers {
   }
 
   /**
-   * Sends a heartbeat to announce a commit or confirm leadership, unless an append is about to do
-   * so. Ratis sends a triggered heartbeat instead of entries, so constant reads would block writes.
+   * Sends a heartbeat if one is needed to announce a commit or confirm leadership. Skips it if
+   * entries are waiting for the follower, because sending them does both. Ratis would send the
+   * heartbeat instead of the entries, so constant reads would starve writes.
    */
   private void heartbeatIfDue(LogAppender appender) {
     RaftPeerId follower = appender.getFollowerId();

@@ -48,7 +48,8 @@ final class GroupFile {
       LOG.warn("event=group_file_mended file={}", file);
       Disk.replace(ratisDir.resolve(FILE), Files.readAllBytes(copy));
     } else if (logBegins()) {
-      // The log still has its first entry, which lists the founding members.
+      // The truncated membership file can be deleted: the log has never been purged, so Ratis can
+      // rebuild the membership from its entries.
       Files.delete(file);
     } else {
       throw new LogDamagedException(

@@ -21,7 +21,10 @@ final class Manifest {
   private static final String FIRST_LINE = "signalbox-snapshot 1";
   private static final int CHUNK_BYTES = 1 << 18;
 
-  /** Replaces the checksum of linked history files in older snapshots; they verify themselves. */
+  /**
+   * Appears in place of a checksum in the manifests of older snapshots, for linked run history
+   * files, which have their own checksums.
+   */
   private static final String NO_CHECKSUM = "-";
 
   private Manifest() {}

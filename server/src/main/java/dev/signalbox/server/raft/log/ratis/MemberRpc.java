@@ -49,7 +49,9 @@ public final class MemberRpc implements RpcType {
   private static final String FOLLOWERS = "signalbox.followers";
   private static final String RELOCATIONS = "signalbox.relocations";
 
-  /** Ratis itself repeats a failed snapshot transfer without any delay. */
+  /**
+   * The pause after a snapshot chunk fails to send. Without it, Ratis would retry in a busy loop.
+   */
   private static final long SNAPSHOT_RETRY_MS = 250;
 
   private enum Kind {
@@ -191,7 +193,8 @@ public final class MemberRpc implements RpcType {
 
     @Override
     public InetSocketAddress getInetSocketAddress() {
-      // A placeholder that is only displayed.
+      // Ratis only displays this address. This transport has no socket of its own, so it returns a
+      // placeholder.
       return InetSocketAddress.createUnresolved("localhost", 0);
     }
 
@@ -207,7 +210,7 @@ public final class MemberRpc implements RpcType {
 
     @Override
     public void handleException(RaftPeerId member, Exception e, boolean reconnect) {
-      // MemberCalls manages the connections.
+      // Nothing to do: the MemberCalls transport manages connections and reconnects by itself.
     }
 
     @Override
@@ -259,8 +262,9 @@ public final class MemberRpc implements RpcType {
     }
 
     /**
-     * Ratis names files relative to {@link SnapshotStore#getSnapshotDir}, which gives {@code
-     * sm/../sm/FILE}. Every release sends {@code sm/FILE}.
+     * Normalizes the file names in a snapshot chunk to {@code sm/FILE}, the form that all releases
+     * exchange. Ratis makes them relative to {@link SnapshotStore#getSnapshotDir}, a scratch
+     * directory, which gives {@code sm/../sm/FILE}.
      */
     private static InstallSnapshotRequestProto withNormalizedPaths(
         InstallSnapshotRequestProto request) {
@@ -272,8 +276,9 @@ public final class MemberRpc implements RpcType {
     }
 
     /**
-     * Never throws. If this call fails quickly, Ratis 3.3.0 leaves the leadership transfer pending
-     * without a timeout, and the leader rejects all writes from then on.
+     * Asks another member to start an election, to transfer leadership to it. Never throws: after a
+     * quick failure, Ratis 3.3.0 leaves the transfer pending without a timeout, and the leader
+     * rejects all writes from then on.
      */
     @Override
     public StartLeaderElectionReplyProto startLeaderElection(

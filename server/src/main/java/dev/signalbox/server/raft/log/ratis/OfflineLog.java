@@ -20,7 +20,7 @@ public final class OfflineLog {
   private final Path next;
   private final Path previous;
 
-  /** Finishes a replacement that was interrupted. */
+  /** Opens the log's directory, and finishes any {@link #replace} that a crash interrupted. */
   public OfflineLog(Path dir) throws IOException {
     this.dir = dir;
     this.next = dir.resolveSibling(dir.getFileName() + ".new");

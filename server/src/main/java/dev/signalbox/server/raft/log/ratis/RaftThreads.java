@@ -31,7 +31,10 @@ final class RaftThreads {
         }
       };
 
-  /** Ratis closes its log without waiting for the leader's thread, which then fails harmlessly. */
+  /**
+   * Marks the start of shutdown, so that an expected exception is not reported: Ratis closes its
+   * log while the leader's thread may still be using it.
+   */
   void closing() {
     closing = true;
   }
@@ -85,7 +88,8 @@ final class RaftThreads {
                 for (int wait = 0; wait < WAITS_MAX && logOpen.getAsBoolean(); wait++) {
                   TimeUnit.MILLISECONDS.sleep(2);
                 }
-                // Ratis signals the writer shortly after it marks the log as closed.
+                // Ratis asks its writer thread to stop shortly after it marks the log as closed.
+                // Waits for that before interrupting the thread.
                 TimeUnit.MILLISECONDS.sleep(25);
                 interruptLogWorker();
               } catch (InterruptedException e) {

@@ -40,7 +40,10 @@ public final class RatisLog implements Log {
   private static final long REOPEN_WAIT_MS_MAX = 5_000;
   private static final long WATCH_MS = 5_000;
 
-  /** The limit on consecutive immediate failures to reopen the log: about three minutes. */
+  /**
+   * How many times in a row reopening the log may fail before the server gives up. These attempts
+   * take about three minutes.
+   */
   private static final int REOPENINGS_MAX = 50;
 
   private enum State {
@@ -128,13 +131,17 @@ public final class RatisLog implements Log {
             new RatisMember.Wiring(config, applier, next, snapshots, gate),
             new StateMachineBridge.Opened(extent.first(), trigger),
             group.relocations());
-    // Set this before the start, because a leader may append at once.
+    // Publishes the member before starting it, because it may become leader and append entries
+    // before start() returns.
     next.node = node;
     NoJmx.during(node::start);
     care(() -> watch(next, -1), WATCH_MS);
   }
 
-  /** Stops releases without this feature level from opening the log; false if already done. */
+  /**
+   * Raises the log's on-disk format version, so that releases that do not support this feature
+   * level cannot open it. Returns false if the version is already high enough.
+   */
   public boolean requireLevel(FeatureLevel level) throws IOException {
     return format.require(level);
   }
@@ -261,7 +268,8 @@ public final class RatisLog implements Log {
     return failed.minimalCompletionStage();
   }
 
-  // Queued entries and recovery are all handled on this one background thread.
+  // Schedules a task on the single background thread that submits queued entries and reopens the
+  // log after a failure.
 
   private void care(Runnable task, long delayMs) {
     synchronized (care) {
@@ -395,7 +403,8 @@ public final class RatisLog implements Log {
     if (state == State.OPEN && node != null) {
       snapshotter.writeFinal(node);
       if (!group.alone()) {
-        // The other voters can elect a leader while the snapshot is being written.
+        // Stops Raft before waiting for the final snapshot, so that the other voters can elect a
+        // new leader meanwhile.
         node.close();
       }
     }

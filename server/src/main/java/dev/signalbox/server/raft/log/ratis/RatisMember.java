@@ -111,7 +111,8 @@ final class RatisMember {
     RaftGroup group = group(config);
     return ServerImplUtils.newRaftServer(
         self,
-        // After an interrupted join the stored group lacks this member, which Ratis rejects here.
+        // After an interrupted join, the stored group does not include this server. Ratis rejects
+        // such a group, so an empty one is passed instead.
         group.getPeer(self) == null ? RaftGroup.valueOf(GROUP, List.of()) : group,
         RaftStorage.StartupOption.RECOVER,
         id -> bridge,
@@ -147,7 +148,8 @@ final class RatisMember {
     long snapshotTerm = SnapshotStore.lastTerm(snapshotDir(config));
     boolean held = extent.segments() > 0 || snapshotTerm >= 0;
     if (held && !VoteFile.exists(current)) {
-      // Ratis would take the directory for a new one and clear it.
+      // Fails startup, because without its raft-meta file Ratis would treat the directory as new
+      // and erase the log.
       throw new LogDamagedException(
           ErrorCode.LOG_DAMAGED,
           ("the log is damaged: %s/raft-meta is missing. Restore the data"
@@ -214,7 +216,9 @@ final class RatisMember {
     return reply.whenCompleteAsync(
         (answer, failure) -> {
           pendingChanges.decrementAndGet();
-          // Leave unresponsive learners to maintain(), or the next join would time out too.
+          // A failed join makes Ratis stop replicating to non-voters. Resumes only the responsive
+          // ones now, because an unresponsive one would make the next join time out too. maintain()
+          // resumes the rest.
           bridge.followers().restartStopped(division, RESPONSIVE_MS);
         },
         Thread::startVirtualThread);
@@ -257,7 +261,8 @@ final class RatisMember {
             .build();
     CompletableFuture<RaftClientReply> reply;
     try {
-      // Calling the division directly avoids the server's two thread switches.
+      // Submits directly to Ratis's per-group server (the division), because going through
+      // RaftServer costs two thread switches.
       reply =
           division instanceof RaftClientAsynchronousProtocol direct
               ? direct.submitClientRequestAsync(request)
@@ -284,7 +289,8 @@ final class RatisMember {
           case ResourceUnavailableException e -> Kind.OVERLOADED;
           case null, default -> Kind.NOT_LEADER;
         };
-    // Raft may have accepted the entry just as the log was closing.
+    // There is no exception if Raft accepted the entry just as the log was closing, so that it was
+    // never applied.
     String why =
         cause == null
             ? "the log was closed before it was applied"

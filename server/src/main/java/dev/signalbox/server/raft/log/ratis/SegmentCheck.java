@@ -57,7 +57,8 @@ final class SegmentCheck {
    */
   static Extent recover(Path dir, Path snapshotDir) throws IOException {
     List<Segment> segments = Files.isDirectory(dir) ? segments(dir) : List.of();
-    // Ratis purges the newest segment first, so an interrupted purge leaves a gap.
+    // Ratis purges old segments newest first, so an interrupted purge leaves a gap. Deletes the
+    // segments before such a gap, if a snapshot covers them.
     for (int i = segments.size() - 1; i > 0; i--) {
       long previous = segments.get(i).start - 1;
       if (segments.get(i - 1).end < previous && SnapshotStore.covers(snapshotDir, previous)) {
@@ -66,7 +67,8 @@ final class SegmentCheck {
       }
     }
     Extent extent = check(dir);
-    // Ratis cannot append to a log that ends before a received snapshot.
+    // Deletes all segments if the log ends before a snapshot received from the leader, because
+    // Ratis cannot append to such a log.
     if (extent.segments > 0 && SnapshotStore.covers(snapshotDir, extent.last + 1)) {
       delete(dir, segments(dir));
       return check(dir);

@@ -16,7 +16,10 @@ final class Settings {
   /** Small segments: a purge can only drop whole ones. */
   private static final long SEGMENT_BYTES_MAX = 16 << 20;
 
-  /** Each chunk is one message between members. Ratis's default of 16 MiB exceeds their limit. */
+  /**
+   * The size of a snapshot chunk. Each chunk is sent as one message, and Ratis's default of 16 MiB
+   * exceeds the message size limit between servers.
+   */
   private static final int SNAPSHOT_CHUNK_BYTES = 1 << 20;
 
   /** The maximum overhead that Ratis and our header add to an entry. */
@@ -42,9 +45,11 @@ final class Settings {
     limits(properties);
     // We trigger snapshots and purge the log ourselves; see StateMachineBridge.
     RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(properties, false);
-    // Our state detects retries by request id, so Ratis's cache is not needed.
+    // Expires Ratis's retry cache quickly. It is not needed, because our state machine detects
+    // retries by request id.
     RaftServerConfigKeys.RetryCache.setExpiryTime(properties, seconds(1));
-    // Keep running after a long process pause. A leader with followers steps down first.
+    // Stops Ratis from closing the server after a long JVM pause. A paused leader with followers
+    // still steps down.
     RaftServerConfigKeys.setCloseThreshold(properties, NEVER);
     properties.set("raft.rpc.type", MemberRpc.class.getName());
     elections(properties, alone);
@@ -61,7 +66,8 @@ final class Settings {
     }
     // A leader without a quorum steps down, so that clients get an error instead of waiting.
     RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, STEP_DOWN);
-    // A joining member is silent while it syncs a snapshot, or collects garbage while loading it.
+    // Allows a joining member 10 s without a response, because it may be syncing a received
+    // snapshot to disk, or be in a GC pause while loading it.
     RaftServerConfigKeys.setStagingTimeout(properties, seconds(10));
     // Allows growing from one member to three in one change, once the new ones have caught up.
     RaftServerConfigKeys.LeaderElection.setMemberMajorityAdd(properties, true);
@@ -72,11 +78,14 @@ final class Settings {
     RaftServerConfigKeys.Log.setPreallocatedSize(properties, bytes(PREALLOCATED_BYTES));
     RaftServerConfigKeys.Log.setSegmentCacheNumMax(properties, 2);
     RaftServerConfigKeys.Log.setSegmentCacheSizeMax(properties, bytes(16 << 20));
-    // Metadata costs an entry and a sync per commit, and only restores the commit index sooner.
+    // Disables Ratis's metadata log entries. They cost an extra entry and fsync per commit, and
+    // only help to restore the commit index sooner after a restart.
     RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false);
-    // One sync for whatever has queued up while the last one ran.
+    // Lets one fsync cover up to 1024 entries, so that all that queued up during the previous fsync
+    // share the next.
     RaftServerConfigKeys.Log.setForceSyncNum(properties, 1024);
-    // With this option Ratis acknowledges entries that it has dropped; see FollowerAppends.
+    // Disables the "compose" option, with which Ratis acknowledges entries that it has dropped; see
+    // FollowerAppends.
     RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false);
     // Never skip corrupt entries. SegmentCheck has already truncated a torn tail.
     RaftServerConfigKeys.Log.setCorruptionPolicy(

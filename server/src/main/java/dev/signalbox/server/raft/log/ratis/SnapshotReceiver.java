@@ -30,7 +30,10 @@ import org.slf4j.LoggerFactory;
 final class SnapshotReceiver {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotReceiver.class);
 
-  /** Keeps the final sync short, so that the last chunk is answered before its deadline. */
+  /**
+   * An incoming snapshot is synced to disk after this many chunks. That keeps the final sync short,
+   * so that the request with the last chunk does not time out.
+   */
   private static final int CHUNKS_PER_SYNC = 16;
 
   private static final long ABANDONED_AFTER_NS = TimeUnit.MINUTES.toNanos(1);
@@ -69,7 +72,8 @@ final class SnapshotReceiver {
       return reply;
     } catch (IOException | RuntimeException e) {
       if (published) {
-        // The snapshot is in place, but Ratis may not have switched to it.
+        // The received snapshot is already stored, but Ratis may not have loaded it. Reopening the
+        // log loads it from disk.
         reopenLog.accept(e);
       }
       removeTransfers(directory(chunk)::equals);
@@ -140,7 +144,10 @@ final class SnapshotReceiver {
     }
   }
 
-  /** The name is chosen by Ratis's SnapshotManager. */
+  /**
+   * The temporary directory in which Ratis collects this transfer's chunks. The name must match the
+   * one that Ratis's SnapshotManager uses.
+   */
   private Path directory(SnapshotChunkProto chunk) {
     return store.getTmpDir().toPath().resolve("snapshot-" + chunk.getRequestId());
   }

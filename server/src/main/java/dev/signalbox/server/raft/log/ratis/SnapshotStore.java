@@ -221,7 +221,7 @@ final class SnapshotStore implements StateMachineStorage {
   }
 
   private static FileListSnapshotInfo info(Found found, List<Path> files) {
-    // Ratis computes the digest of a file when it sends it.
+    // The digests are left null, because Ratis computes a file's digest when it sends the file.
     return new FileListSnapshotInfo(
         files.stream().map(file -> new FileInfo(file, null)).toList(),
         found.at.getTerm(),
@@ -235,9 +235,9 @@ final class SnapshotStore implements StateMachineStorage {
   }
 
   /**
-   * A scratch directory. Ratis replaces this directory with a finished transfer's, neither
-   * atomically nor durably, so it must not be the real one. By then {@link #install} has moved the
-   * snapshot out of the transfer's directory.
+   * Returns a scratch directory instead of the real snapshot directory. After receiving a snapshot,
+   * Ratis replaces the returned directory with the download, neither atomically nor durably. By
+   * then {@link #install} has safely moved the snapshot to the real one.
    */
   @Override
   public File getSnapshotDir() {

@@ -20,8 +20,9 @@ final class SnapshotTrigger {
   static final long RETRY_AFTER_NS = 10_000_000_000L;
 
   /**
-   * Bounds the replay time after a crash. The count and size of entries do not, because one small
-   * entry can update many jobs.
+   * A snapshot is due once applying entries has taken this long in total, which bounds the replay
+   * time after a crash. Limits on the count and size of entries do not, because one small entry can
+   * update many jobs.
    */
   static final long APPLY_MAX_NS = 10_000_000_000L;
 

@@ -47,7 +47,8 @@ final class Snapshotter {
   private void writeRequested(RatisMember node) {
     boolean written = false;
     try {
-      // The copy waits for the entry that is being applied, so it includes that entry.
+      // copyState() blocks while a log entry is being applied, so a snapshot that was requested
+      // during that entry includes it.
       written = node.bridge().copyState().map(copy -> write(node, copy)).orElse(true);
     } catch (RuntimeException e) {
       LOG.warn("event=snapshot_failed retrying=later", e);

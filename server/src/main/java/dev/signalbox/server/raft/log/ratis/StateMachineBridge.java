@@ -111,7 +111,8 @@ final class StateMachineBridge extends BaseStateMachine {
   private synchronized void restore() throws IOException {
     TermIndex at = snapshots.restore(applier).orElse(TermIndex.INITIAL_VALUE);
     if (logFirst > at.getIndex() + 1) {
-      // Ratis would wait for the missing entries for ever.
+      // Entries between the snapshot and the start of the log are missing. Fails now, because Ratis
+      // would wait for them forever.
       throw new LogDamagedException(
           ErrorCode.LOG_DAMAGED,
           ("the log begins at entry %d, but the newest usable snapshot ends"
@@ -136,7 +137,8 @@ final class StateMachineBridge extends BaseStateMachine {
     try {
       restored(snapshots.restoreInstalled(applier));
     } catch (IOException | RuntimeException e) {
-      // Hide the failure from Ratis, as apply does. Reopening reads the snapshot or reports damage.
+      // Does not throw, because that can hang Ratis's apply thread. The log is reopened instead,
+      // which loads the snapshot again or reports it as damaged.
       detached = true;
       events.broken(e);
     }
@@ -148,7 +150,10 @@ final class StateMachineBridge extends BaseStateMachine {
     events.applied(Math.max(0, at.getIndex()));
   }
 
-  /** Ratis has received a whole snapshot. An exception rejects it and leaves the log as it is. */
+  /**
+   * Ratis calls this after receiving a whole snapshot, so the snapshot is verified and stored here.
+   * An exception rejects it and leaves the log as it is.
+   */
   @Override
   public void pause() {
     if (getLifeCycleState() != LifeCycle.State.RUNNING) {
@@ -159,7 +164,7 @@ final class StateMachineBridge extends BaseStateMachine {
     getLifeCycle().transition(LifeCycle.State.PAUSED);
   }
 
-  /** Another member has sent a snapshot. */
+  /** Ratis calls this to load the snapshot that it has received from the leader. */
   @Override
   public void reinitialize() throws IOException {
     getLifeCycle().startAndTransition(this::restoreInstalled, IOException.class);
@@ -213,7 +218,8 @@ final class StateMachineBridge extends BaseStateMachine {
         proposal.applied();
       }
       checks.applied(entry.getIndex());
-      // Do this last: the proposer may have appended an entry that announces the commit anyway.
+      // Notifies followers of the commit last. The callbacks above may have appended a new entry,
+      // which carries the commit index and saves a heartbeat.
       followers.applied(entry.getIndex());
     }
     return CompletableFuture.completedFuture(Message.EMPTY);
@@ -249,7 +255,10 @@ final class StateMachineBridge extends BaseStateMachine {
     return true;
   }
 
-  /** Empty if the newest snapshot is up to date, or if the applier has failed or is detached. */
+  /**
+   * Copies the state for a snapshot. Returns empty if the newest snapshot is up to date, or if
+   * entries are no longer applied because of a failure or shutdown.
+   */
   synchronized Optional<StateCopy> copyState() {
     if (detached || lastCommandIndex <= snapshots.latestIndex()) {
       return Optional.empty();
