@@ -34,8 +34,8 @@ final class Optimizer {
   private static final float ADAGRAD_START = 0.1f;
 
   /**
-   * A minimum gradient. Without it, the moving averages of an unused weight's gradient would decay
-   * to subnormal floats, which are very slow to compute with.
+   * Added to every gradient. Without it, the moving averages of an unused weight's gradient would
+   * decay to subnormal floats, which are very slow to compute with.
    */
   private static final float GRADIENT_FLOOR = 1e-15f;
 
