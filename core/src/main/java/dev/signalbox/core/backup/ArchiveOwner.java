@@ -5,9 +5,9 @@ import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.setting.Setting;
 
 /**
- * A directory in the archive's bucket, which belongs to one cluster. A restored cluster may run
- * beside its original, so it only reads the original's directory.
- *
+ * Identifies one cluster's directory in the object storage bucket that holds archived data. A
+ * cluster restored from a backup may run beside its original, so it reads the original's directory
+ * but never writes to it.
  * @param id the directory's name
  * @param inherited whether it belongs to a cluster that this one was restored from
  */
@@ -15,7 +15,10 @@ public record ArchiveOwner(String id, boolean inherited) implements Setting {
   public static final Kind<ArchiveOwner> KIND =
       new Kind<>(37, ArchiveOwner.class, in -> new ArchiveOwner(in.string(), in.bool()));
 
-  /** The key of the cluster's own directory, of which there is at most one. */
+  /**
+   * The settings key of this cluster's own directory. It is a constant, because a cluster has at
+   * most one; inherited directories are keyed by their id.
+   */
   public static final String OWN = "";
 
   @Override

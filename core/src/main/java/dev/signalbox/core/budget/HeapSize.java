@@ -4,8 +4,8 @@ import java.util.Collection;
 import java.util.Map;
 
 /**
- * Estimates the heap size of strings. Replicated decisions depend on it, so a change needs a new
- * feature level.
+ * Estimates the heap size of strings. Commands are accepted or rejected by these estimates, so all
+ * servers must compute the same ones. A change therefore needs a new feature level.
  */
 public final class HeapSize {
   /** The overhead of a string: the object, its array and a reference to it. */

@@ -4,9 +4,16 @@ import dev.signalbox.core.job.FullName;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** How namespaces share the limits of the state. */
+/**
+ * Decides how namespaces share the size and count limits of the replicated state. Subclasses keep
+ * the behavior of older feature levels.
+ */
 public class LimitRules {
-  /** The usage to pass to {@link StateBudget#exceedsShared} for a namespace. */
+  /**
+   * The usage by which {@link StateBudget#exceedsShared} decides whether a namespace is small
+   * enough to be exempt from a cluster-wide limit. Older feature levels override this to exempt
+   * none.
+   */
   public long ownShare(long used) {
     return used;
   }
@@ -40,7 +47,10 @@ public class LimitRules {
     return Optional.empty();
   }
 
-  /** Whether a new request id of the CLI expires early, given the number of stored ids. */
+  /**
+   * Whether a new request id (idempotency key) that the CLI generated is kept only briefly instead
+   * of for a day. This saves room once the {@code count} of stored ids reaches half of {@code max}.
+   */
   public boolean expiresEarly(int count, int max) {
     return count >= max / 2;
   }

@@ -20,7 +20,8 @@ import java.util.stream.Stream;
  */
 public final class StateBudget {
   /**
-   * The account for the cluster's settings, and for request ids recorded before budgets existed.
+   * The pseudo-namespace that is charged for memory that no namespace owns: the cluster's settings,
+   * and request ids recorded before budgets existed.
    */
   public static final String CLUSTER = "";
 
@@ -30,7 +31,10 @@ public final class StateBudget {
   private static final long PROGRESS_BYTES_MIN = 1 << 20;
   private static final int KINDS = StateKind.values().length;
 
-  /** The limits that the state records. An amount of 0 is no limit. */
+  /**
+   * Supplies the memory limits of the cluster and of each namespace from the replicated state. A
+   * limit of 0 means unlimited.
+   */
   public interface Limits {
     long clusterBytes();
 
@@ -50,7 +54,10 @@ public final class StateBudget {
     REQUEST(100),
     /** An existing object grows, or a task that will store new state is about to start. */
     GROWTH(104),
-    /** A data window is added to a job's pending dataset updates, without the update's fields. */
+    /**
+     * Memory to queue a dataset update for a job that it triggers. Only the update's time window is
+     * stored, not its key-value fields.
+     */
     PENDING(106),
     /** A schedule, backfill or trigger creates a run. */
     RUN(108),
@@ -205,7 +212,10 @@ public final class StateBudget {
                     : why);
   }
 
-  /** Describes the missing budget, as a phrase to follow "waits for" or "there is no". */
+  /**
+   * Describes the namespace's exhausted memory budget, as a phrase that messages put after "waits
+   * for" or "there is no".
+   */
   public String room(String namespace) {
     return "room in the state budget of namespace " + namespace + " (" + summary(namespace) + ")";
   }

@@ -19,7 +19,11 @@ public final class FirstRelease {
 
   private FirstRelease() {}
 
-  /** Level 2 read the SQL options of level 1 and dropped them, so its replay must drop them too. */
+  /**
+   * Removes the options {@code parallel} and {@code retryStatement} from SQL tasks. Servers at
+   * feature level 2 dropped these level 1 options when reading a submission, so replaying their log
+   * must do the same.
+   */
   static Submission withoutSqlOptions(Submission submission) {
     boolean drops =
         submission.spec().tasks().stream()
@@ -27,7 +31,10 @@ public final class FirstRelease {
     return drops ? map(submission, FirstRelease::plainSql) : submission;
   }
 
-  /** Drops the SQL options from a run in a level 1 snapshot, as level 2 did. */
+  /**
+   * Adapts a run from a feature level 1 snapshot to the given level. Only level 2 changes the run:
+   * it drops the options of SQL tasks.
+   */
   public static Run asReadAt(FeatureLevel level, Run run) {
     return with(run, LevelRules.at(level).admission().asRead(run.submission()));
   }
@@ -69,7 +76,10 @@ public final class FirstRelease {
     return submission.withFormOf(spec.withTasks(spec.tasks().stream().map(change).toList()));
   }
 
-  /** At level 1 a run's spec is always the submitted one. */
+  /**
+   * Returns a copy of the run with this submission and its job spec. Replacing the spec loses
+   * nothing, because at feature level 1 a run's spec is always the submitted one.
+   */
   private static Run with(Run run, Submission submission) {
     return new Run(
         run.id(),

@@ -63,7 +63,7 @@ public record LevelRules(
           new StoredTexts());
   private static final List<AdmissionRules> ADMISSION =
       List.of(
-          new OldAdmission.Level3(), // Only level 2 drops SQL options.
+          new OldAdmission.Level3(), // Level 1 uses Level3: only Level2 drops SQL options.
           new OldAdmission.Level2(),
           new OldAdmission.Level3(),
           new OldAdmission.Level4(),

@@ -4,7 +4,7 @@ import dev.signalbox.core.access.AccessRules;
 import dev.signalbox.core.access.SharedValues;
 import dev.signalbox.core.access.ValueView;
 
-/** The storage of secrets and variables at older levels. */
+/** Overrides the rules for storing secrets and variables, to reproduce older feature levels. */
 final class OldAccess {
   private OldAccess() {}
 

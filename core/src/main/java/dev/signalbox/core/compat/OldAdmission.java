@@ -5,7 +5,7 @@ import dev.signalbox.core.registry.AdmissionRules;
 import dev.signalbox.core.registry.JobRegistry;
 import dev.signalbox.core.run.Submission;
 
-/** The admission of runs and jobs at older levels. */
+/** Overrides the rules for accepting new runs and jobs, to reproduce older feature levels. */
 final class OldAdmission {
   private OldAdmission() {}
 

@@ -86,7 +86,11 @@ final class OldFlow {
       return false;
     }
 
-    /** These levels check the size only after generating the tasks, with a different error. */
+    /**
+     * The size at which generating the tasks of loops and nested jobs stops early. It is higher
+     * than the job size limit, because feature levels 1 and 2 check that limit only after
+     * generating the tasks, and report a different error.
+     */
     @Override
     public long expansionBytesMax() {
       return GENERATED_BYTES_MAX;

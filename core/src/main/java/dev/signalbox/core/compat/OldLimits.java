@@ -7,14 +7,19 @@ import dev.signalbox.core.error.ErrorCode;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** The limits of the state at older levels. */
+/**
+ * Overrides the size and count limits of the replicated state, to reproduce older feature levels.
+ */
 final class OldLimits {
   private OldLimits() {}
 
   static class Level4 extends LimitRules {
     private static final long MIB = 1 << 20;
 
-    /** No namespace is exempt from a shared limit. */
+    /**
+     * Reports the largest possible usage, because up to feature level 4 even a namespace that uses
+     * little is not exempt from a cluster-wide limit.
+     */
     @Override
     public long ownShare(long used) {
       return Long.MAX_VALUE;

@@ -102,7 +102,10 @@ final class OldReadiness {
           && !isBeingRewritten(step.state(), match, step.state().datasets().inbox(job.name()));
     }
 
-    /** Whether a run that has updated one input of a window has yet to update another. */
+    /**
+     * Whether a producer run has updated one of the job's input datasets, and still has an
+     * unfinished task that writes another. Starting the job now would mix new and old data.
+     */
     private static boolean isBeingRewritten(DatasetView state, Match match, Inbox inbox) {
       if (match.window() == null || match.required().size() == 1) {
         return false;

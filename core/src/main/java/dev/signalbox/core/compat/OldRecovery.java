@@ -7,7 +7,7 @@ import dev.signalbox.core.run.RecoveryRules;
 import dev.signalbox.core.run.Run;
 import java.util.Optional;
 
-/** Failures and retries up to level 4. */
+/** Overrides the handling of failures and retries, to reproduce feature levels 1 to 4. */
 final class OldRecovery extends RecoveryRules {
   @Override
   public Optional<String> missingApproval(Run run, int task) {

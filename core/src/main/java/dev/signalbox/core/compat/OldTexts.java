@@ -5,7 +5,10 @@ import dev.signalbox.core.run.StoredTexts;
 import dev.signalbox.core.run.WorkerId;
 import dev.signalbox.core.text.Spans;
 
-/** The stored messages up to level 2. */
+/**
+ * The wording of run and task messages at feature levels 1 and 2. Messages are part of the
+ * replicated state, so replaying an old log must produce the old words.
+ */
 final class OldTexts extends StoredTexts {
   @Override
   public String of(ExpressionException e) {

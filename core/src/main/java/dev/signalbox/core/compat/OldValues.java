@@ -18,7 +18,10 @@ final class OldValues {
   private OldValues() {}
 
   static class Level4 extends Release04Values {
-    /** An untyped value inherits the type of the value that it replaces. */
+    /**
+     * Adds task outputs by merging, so an output without a type inherits the type of an existing
+     * value of the same name.
+     */
     @Override
     public void addOutputs(Values.Builder all, String prefix, Values outputs) {
       all.merge(prefix, outputs);

@@ -60,7 +60,8 @@ public final class RuleWarnings {
   }
 
   private static Optional<String> difference(Run run, int index) {
-    // Prefer the submitted task, because expansion removes its loop and condition.
+    // Expanding a task at run time removes its loop and condition, which the checks below need. So
+    // use the task as it was submitted, unless it was generated later.
     List<TaskSpec> submitted = run.submission().spec().tasks();
     TaskSpec task = index < submitted.size() ? submitted.get(index) : run.taskSpec(index);
     List<Attempt> attempts = run.task(index).attempts();

@@ -21,7 +21,10 @@ public record Announcement(
 
   public static final int FIELDS_MAX = 50;
 
-  /** Throws an {@link IllegalArgumentException} with a message for users. */
+  /**
+   * Validates the dataset's name and the fields. Throws an {@link IllegalArgumentException} with a
+   * message for users.
+   */
   public Announcement {
     fields = Bounds.copy(new TreeMap<>(fields));
     if (!FullName.is(dataset)) {

@@ -27,7 +27,10 @@ import org.jspecify.annotations.Nullable;
 public final class BlockedWaits {
   private BlockedWaits() {}
 
-  /** Alerts once for each job and failed run. */
+  /**
+   * Alerts that this job is blocked by a failed upstream run. Each failed run causes one alert per
+   * blocked job.
+   */
   static void alert(Step<? extends DatasetView> step, String job, List<Blocker> blockers) {
     DatasetView state = step.state();
     for (Blocker blocker : blockers) {
@@ -87,7 +90,10 @@ public final class BlockedWaits {
       this(DatasetCondition.NONE, blockers, release);
     }
 
-    /** Whether only failed runs block this wait. Without a condition, every input is needed. */
+    /**
+     * Whether failed upstream runs are the only reason that the run or task still waits. {@code
+     * need} says which input datasets suffice; if it is unset, all are required.
+     */
     boolean isOnlyForFailures() {
       List<String> otherwise =
           blockers.stream()
@@ -100,7 +106,10 @@ public final class BlockedWaits {
     }
   }
 
-  /** Describes the waits that the request would end. Requires the state's lock. */
+  /**
+   * Describes what each run or task that the request would unblock is waiting for, without
+   * unblocking it. The caller must hold the state's lock.
+   */
   public static List<String> preview(
       DatasetView state, DatasetRequest.Release request, Predicate<String> visible) {
     return selected(state, request).stream()

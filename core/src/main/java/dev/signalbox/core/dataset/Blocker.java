@@ -20,7 +20,10 @@ public record Blocker(Kind kind, String dataset, String job, long run, String de
     FAILED
   }
 
-  /** A phrase that follows "waits for". It names only the jobs that are visible. */
+  /**
+   * Describes this blocker as a phrase to follow "waits for" in a message. The phrase names a job
+   * only if {@code visible} accepts it.
+   */
   public String describe(Lineage lineage, Predicate<String> visible) {
     if (dataset.isEmpty()) {
       return detail + (kind == Kind.FAILED ? ", but it has failed" : "");

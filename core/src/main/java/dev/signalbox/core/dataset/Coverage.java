@@ -20,7 +20,10 @@ import org.jspecify.annotations.Nullable;
 public record Coverage(List<Series> series, long wholeMs) {
   static final Coverage NONE = new Coverage(List.of(), 0);
 
-  /** Above this limit, series are dropped from the end that is farther from the new window. */
+  /**
+   * The maximum number of series per dataset. If adding a window exceeds it, the earliest or the
+   * latest series are dropped, whichever are farther from that window.
+   */
   static final int SERIES_MAX = 1_000;
 
   public record Series(DataWindow first, long count) {
@@ -148,7 +151,10 @@ public record Coverage(List<Series> series, long wholeMs) {
     return shortest(window, 0);
   }
 
-  /** Extrapolates the nearest daily or sub-daily series to the window around the given one. */
+  /**
+   * Predicts the dataset's window that would contain the given one, by continuing the nearest
+   * series of recorded windows. Only series whose window length divides a day are used.
+   */
   Optional<DataWindow> projected(DataWindow window) {
     long startMs = window.tick().fromMs();
     return nearest(

@@ -40,8 +40,9 @@ public record DataWindow(Tick tick) {
                   .thenComparingInt(Tick::toOffset)));
 
   /**
-   * Ranks the input windows that a run could use: longest first, then the earliest end within the
-   * day or hour. Only the first is sure to be complete once all inputs are.
+   * Orders the windows of a job's input datasets, to choose one as the run's window: longest first,
+   * then the earliest end within the day or hour. Once every input has its data, only the first in
+   * this order is certain to be covered by all of them.
    */
   static final Comparator<DataWindow> PREFERRED =
       Comparator.comparingLong(
@@ -51,7 +52,10 @@ public record DataWindow(Tick tick) {
 
   /** A half-open interval in the unit of a comparison: days, hours or milliseconds. */
   record Range(long from, long to) {
-    /** Includes every window, and leaves room for arithmetic. */
+    /**
+     * The range that includes every window. Its bounds are far from the limits of a long, so adding
+     * a margin cannot overflow.
+     */
     static final Range ALL = new Range(Long.MIN_VALUE / 4, Long.MAX_VALUE / 4);
 
     long length() {
@@ -153,7 +157,7 @@ public record DataWindow(Tick tick) {
 
   /** The precision for comparing this window: a day, an hour or a millisecond. */
   long unitMs() {
-    // A day has 23 hours when daylight saving time begins.
+    // Count 23 hours as a day too, which is a day's length when daylight saving time begins.
     if (lengthMs() >= DAY_MS - HOUR_MS && range(DAY_MS).length() > 0) {
       return DAY_MS;
     }
@@ -205,14 +209,16 @@ public record DataWindow(Tick tick) {
    * stays long enough to count as the same number of days or hours.
    */
   DataWindow between(@Nullable DataWindow previous, @Nullable DataWindow next) {
-    // Start at the same time of day as next, so that a full window still fits before this one.
+    // Without a previous window, start at the same time of day as next, so that a full-length
+    // window can later be added before this one.
     Tick own = (previous == null && next != null) ? inPhaseWith(next.startingDay()).tick : tick;
     long fromMs = previous == null ? own.fromMs() : previous.tick.toMs();
     int fromOffset = previous == null ? own.fromOffset() : previous.tick.toOffset();
     long toMs = next == null ? tick.toMs() : next.tick.fromMs();
     int toOffset = next == null ? tick.toOffset() : next.tick.fromOffset();
     long wholeMs = range(unitMs()).length() * unitMs();
-    // Allow a 23-hour day, so that shifted windows can realign with those of their inputs.
+    // The minimum length of the result. A daily window with no successor may be an hour short, so
+    // that windows which were shifted earlier can line up with the input datasets' windows again.
     long leastMs = wholeMs - (unitMs() == DAY_MS && next == null ? HOUR_MS : 0);
     long timeMs = tick.timeMs();
     int offset = tick.offsetSeconds();

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 
 /** Says for each day whether a dataset has its data. Callers need the state's lock. */
 public final class DatasetCalendar {
-  /** 53 weeks. */
+  /** The most days that the calendar shows: 53 weeks. */
   private static final int DAYS_MAX = 371;
 
   public enum Status {
@@ -54,7 +54,8 @@ public final class DatasetCalendar {
     Tick newest = ends.getLast().tick();
     long firstMs = ends.stream().mapToLong(window -> window.tick().fromMs()).min().orElseThrow();
     int offset = newest.toOffset();
-    // A day that has just begun is not a gap yet.
+    // End the calendar before the date on which the newest window ends. That day has only just
+    // begun, and must not be shown as missing data.
     LocalDate last = date(newest.toMs(), offset).minusDays(1);
     List<OffTimes> schedules = Readiness.offTimes(state, dataset);
     for (LocalDate day =

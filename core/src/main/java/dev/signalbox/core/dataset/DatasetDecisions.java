@@ -58,7 +58,10 @@ public final class DatasetDecisions {
     records.forEach(old -> DatasetsChanged.remove(step, old));
   }
 
-  /** A duplicate request gets {@link Decision.Existing} with the update's number as the run id. */
+  /**
+   * Records a dataset update that a client requests. A duplicate request gets {@link
+   * Decision.Existing}, whose run id field carries the earlier update's number.
+   */
   private static Decision announce(
       Step<? extends DatasetView> step, DatasetRequest.Announce request) {
     DatasetView state = step.state();
@@ -127,8 +130,8 @@ public final class DatasetDecisions {
   }
 
   /**
-   * Updates the task's datasets, except those that its last attempt has reported.
-   *
+   * Records updates of the datasets that an ended task produces. Skips those in {@code report}, the
+   * last attempt's own report, because {@link #reported} handles them.
    * @return the names of the updated datasets, without a namespace
    */
   public static List<String> taskEnded(
@@ -153,7 +156,10 @@ public final class DatasetDecisions {
     return updates.stream().map(Announcement::dataset).toList();
   }
 
-  /** If a task started this run without waiting for it, updates that task's datasets now. */
+  /**
+   * Records dataset updates on behalf of a task that started this run and ended without waiting for
+   * it. The datasets that the task declares count as updated only when this run succeeds.
+   */
   public static List<String> produceDelegated(Step<? extends DatasetView> step, Run run) {
     RunDetails.Delegated delegated = RunMetadata.of(run).delegated();
     if (delegated == null
@@ -252,7 +258,8 @@ public final class DatasetDecisions {
     Datasets datasets = step.state().datasets();
     RegisteredJob job = step.state().jobs().get(name).orElse(null);
     JobDatasets keys = job == null ? JobDatasets.NONE : job.schedule().datasets();
-    // A renamed job takes over the pending updates. Its old name is removed after this call.
+    // If the job was just renamed, copy the unconsumed dataset updates from its former name. They
+    // are still there, because the former name is removed after this call.
     String former =
         job == null || before.get(name).isPresent() ? name : job.metadata().renamedFrom();
     if (!former.equals(name)

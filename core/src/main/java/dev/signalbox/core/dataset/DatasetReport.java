@@ -22,7 +22,7 @@ public record DatasetReport(
 
   public static final DatasetReport NONE = new DatasetReport(List.of(), List.of());
 
-  /** Throws an {@link IllegalArgumentException} with a message for users. */
+  /** Validates the report. Throws an {@link IllegalArgumentException} with a message for users. */
   public DatasetReport {
     reads = List.copyOf(reads);
     updates = List.copyOf(updates);

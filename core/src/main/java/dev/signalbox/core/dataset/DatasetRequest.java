@@ -26,10 +26,9 @@ public sealed interface DatasetRequest {
   record Discard(String job) implements DatasetRequest {}
 
   /**
-   * Starts the job's runs that wait behind a failed run.
-   *
-   * @param window null for all windows
-   * @param force also those that wait for missing data or for other runs
+   * Starts the job's runs that are blocked because an upstream run has failed.
+   * @param window the data window whose runs start; null for all windows
+   * @param force also start the runs that wait for missing data or for unfinished runs
    */
   record Release(String job, @Nullable DataWindow window, boolean force)
       implements DatasetRequest {}

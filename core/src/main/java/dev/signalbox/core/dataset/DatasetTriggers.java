@@ -52,7 +52,8 @@ public final class DatasetTriggers {
   private static Optional<Match> nextReady(Step<? extends DatasetView> step, RegisteredJob job) {
     DatasetView state = step.state();
     Inbox inbox = state.datasets().inbox(job.name());
-    // Check updates without a window first, or a run for a single window would consume them.
+    // First try the run for dataset updates that have no time window. Otherwise a run that
+    // processes only one window would consume those updates too.
     Optional<Match> ready =
         Match.withoutWindow(job, inbox)
             .filter(match -> isReleased(inbox, match) || state.readinessRules().isReady(step, job, match));

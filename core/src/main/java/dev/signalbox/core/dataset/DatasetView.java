@@ -42,7 +42,8 @@ public interface DatasetView extends ScheduleView, AlertView {
   @Override
   default Optional<String> waitOf(Backfill backfill, Predicate<String> visible, boolean advice) {
     RegisteredJob job = jobs().get(backfill.job()).orElseThrow();
-    // Release 0.4 could not backfill a job without a schedule.
+    // Ignore a pin to the rules of release 0.4 if the job has no schedule, because that release
+    // could not backfill such a job.
     JobRules rules = job.schedule().isNone() ? JobRules.UNSET : backfill.order().rules();
     return readinessRules(rules).waitOf(this, job, backfill, visible, advice);
   }

@@ -31,7 +31,10 @@ public final class DatasetWaits {
         .map(name -> TaskDatasets.fullName(run, task, name));
   }
 
-  /** The awaited window: one second starting at the wait's {@code at}, or else the run's window. */
+  /**
+   * The time window for which a {@code wait-for} task needs data: the second that starts at the
+   * task's {@code at} setting or, without that setting, the run's window.
+   */
   static Optional<DataWindow> window(DatasetView state, Run run, int task) {
     if (!(run.taskSpec(task).action() instanceof Action.DatasetWait wait) || wait.at().isEmpty()) {
       return state.readinessRules().windowOf(TaskDatasets.params(run, task));

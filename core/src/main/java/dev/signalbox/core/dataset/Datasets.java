@@ -38,8 +38,8 @@ public final class Datasets {
   public static final int UPDATES_MAX = 100;
 
   /**
-   * While a namespace's datasets exceed this size, each update drops older ones. Before feature
-   * level 5, the limit is cluster-wide.
+   * While a namespace's datasets use more memory than this, recording an update drops older updates
+   * of that dataset. Before feature level 5, the limit is cluster-wide.
    */
   private static final long BYTES_MAX = 64L * 1024 * 1024;
 
@@ -69,7 +69,7 @@ public final class Datasets {
     this.pending = new PendingBudget(budget);
   }
 
-  /** Thread-safe. */
+  /** The metadata and check results that tasks have reported for the dataset. Thread-safe. */
   public Optional<Profile> profile(String name) {
     return Optional.ofNullable(profiles.get(name));
   }
@@ -110,7 +110,7 @@ public final class Datasets {
     return get(name).map(dataset -> dataset.last().number()).orElse(0L);
   }
 
-  /** Thread-safe. */
+  /** The dataset with this full name, if it has recorded updates. Thread-safe. */
   public Optional<Dataset> get(String name) {
     return Optional.ofNullable(datasets.get(name));
   }
@@ -120,12 +120,14 @@ public final class Datasets {
     return datasets.tailMap(name, false).values().stream();
   }
 
-  /** Thread-safe. */
+  /** The time windows for which the dataset has data. Thread-safe. */
   public Coverage coverage(String name) {
     return get(name).map(Dataset::coverage).orElse(Coverage.NONE);
   }
 
-  /** Thread-safe. */
+  /**
+   * The job's unconsumed dataset updates, and the runs that updates have triggered. Thread-safe.
+   */
   public Inbox inbox(String job) {
     Inbox inbox = inboxes.get(job);
     return inbox == null ? Inbox.empty(job) : inbox;
@@ -141,7 +143,7 @@ public final class Datasets {
     return limits.values().stream();
   }
 
-  /** Thread-safe. */
+  /** The maximum ages that jobs have set for the dataset. Thread-safe. */
   public List<Freshness> limits(String dataset) {
     return List.copyOf(limits.subMap(dataset + " ", dataset + "!").values());
   }
@@ -150,7 +152,10 @@ public final class Datasets {
     return Optional.ofNullable(limits.get(dataset + " " + job));
   }
 
-  /** Thread-safe. */
+  /**
+   * The graph of jobs and datasets, as declared by these jobs and reported by their runs.
+   * Thread-safe.
+   */
   public Lineage lineage(JobRegistry jobs) {
     return new Lineage(jobs, reportedGraph);
   }
@@ -188,7 +193,10 @@ public final class Datasets {
         .isPresent();
   }
 
-  /** Names a missing update. Runs store this text, so rewording it needs a feature level. */
+  /**
+   * Describes the missing dataset update for a message. The text becomes part of the replicated
+   * state, so rewording it needs a new feature level.
+   */
   String describe(String name, @Nullable DataWindow window, List<OffTimes> schedules) {
     if (window == null) {
       return "an update of dataset " + name;

@@ -38,7 +38,8 @@ final class Deliveries {
           run != null && run.submission().origin().version() > 0 && run.spec().name().equals(name);
       boolean cyclic = !own && causes.contains(name);
       boolean triggers = !own && !cyclic && (run == null || RunMetadata.triggers(run));
-      // Even an update that starts no run can complete a window that other updates wait for.
+      // Recheck the job's blocked updates even if this update does not trigger the job, because it
+      // may supply the data that they were missing.
       Inbox inbox = state.datasets().inbox(name);
       DataWindow window = update.content().window();
       inbox =
@@ -82,7 +83,8 @@ final class Deliveries {
       return new DataWindow.Range(
           window.tick().fromMs() - marginMs, window.tick().toMs() + marginMs);
     }
-    // The previous update without a window has covered all earlier times.
+    // An update without a window covers all earlier times. The previous such update already covered
+    // everything up to wholeMs, so only later times need a recheck.
     return before.wholeMs() == 0
         ? DataWindow.Range.ALL
         : new DataWindow.Range(before.wholeMs() - marginMs, DataWindow.Range.ALL.to());

@@ -51,8 +51,9 @@ public final class FreshnessAlerts {
   }
 
   /**
-   * Updates freshness to the later of the newest row's time and the last update. A negative {@code
-   * loadedMs} means unknown.
+   * Recomputes the dataset's age after a task has reported {@code loadedMs}, the timestamp of its
+   * newest row (negative if unknown). The age counts from that time or from the last update,
+   * whichever is later.
    */
   static void loaded(Step<? extends DatasetView> step, String dataset, long loadedMs) {
     if (loadedMs >= 0) {

@@ -29,7 +29,10 @@ public final class HoldDecisions {
     this.outputs = new RunOutputs(state, run);
   }
 
-  /** Records which datasets a new run will write. Also called for live runs on an upgrade. */
+  /**
+   * Records which datasets a new run will write, so that their consumers wait for it. A cluster
+   * upgrade also calls this for the runs that are already live.
+   */
   public void submitted() {
     add(0);
     RunDetails.Delegated delegated = RunMetadata.of(run).delegated();
@@ -120,7 +123,10 @@ public final class HoldDecisions {
         .forEach(hold -> DatasetsChanged.remove(step, hold));
   }
 
-  /** Jobs do not wait for a run that a newer one has replaced. Its datasets stay incomplete. */
+  /**
+   * Called when this run is cancelled in favor of a newer run of its job. Jobs that wait for the
+   * whole run stop waiting for it, but its dataset writes stay marked as unfinished.
+   */
   public void replaced() {
     holds.ofRun(run.id().value(), "").forEach(hold -> DatasetsChanged.remove(step, hold));
   }
@@ -150,7 +156,10 @@ public final class HoldDecisions {
     }
   }
 
-  /** The failed writes that this successful run clears, even if a condition skipped their tasks. */
+  /**
+   * The records of earlier runs' failed dataset writes that this run's success clears. They are
+   * cleared even if a condition skipped the writing tasks in this run.
+   */
   private List<Hold> repairedFailures(Origin origin) {
     DataWindow window =
         state.readinessRules().windowOf(run.submission().effectiveParams()).orElse(null);
@@ -171,8 +180,8 @@ public final class HoldDecisions {
   }
 
   /**
-   * The job's failures for the same scheduled time, which dependent jobs wait for regardless of the
-   * window.
+   * The records of this job's failed runs that have this run's scheduled time. Dependent jobs wait
+   * by scheduled time, so the data window is not compared.
    */
   private Stream<Hold> ofSameTick(Origin origin) {
     return run.submission().tickMs().stream()
@@ -191,7 +200,8 @@ public final class HoldDecisions {
     if (lastsUntilEnd(hold)) {
       return !succeeded;
     }
-    // An optional task may have failed, and another one may have written the dataset instead.
+    // Even a successful run leaves a write unfinished if the writing task was optional and failed,
+    // unless another task wrote the same dataset successfully.
     return succeeded
         ? (outputs.remains(hold, 0, true)
             && tasks()

@@ -41,7 +41,10 @@ public final class Holds {
     return byRun.find(hold).isPresent();
   }
 
-  /** Looks up by run, dataset and window only. */
+  /**
+   * Finds the stored record of an unfinished write that has the same run, dataset and window. The
+   * argument's other fields are ignored.
+   */
   Optional<Hold> find(Hold hold) {
     return byRun.find(hold);
   }

@@ -25,14 +25,20 @@ public record Inbox(
     String notice,
     List<Long> alerted)
     implements DatasetRecord {
-  /** Fits two maximum-size backfills. Above this, the oldest entry is dropped with an alert. */
+  /**
+   * The maximum number of pending entries per job, enough for the updates of two maximum-size
+   * backfills. Above this, the oldest entry is dropped with an alert.
+   */
   public static final int PENDING_MAX = 2 * BackfillOrder.TICKS_MAX;
 
   private static final int ALERTED_MAX = 100;
 
   /** Ordinals are part of the disk format. */
   public enum Status {
-    /** The entry needs a readiness check. Entries without a window stay open until released. */
+    /**
+     * The inputs of the entry's run need to be checked. An entry without a time window is never
+     * marked as waiting: it keeps this status unless a user forces its run to start.
+     */
     OPEN,
     /** A user has allowed the entry's run to start even if its inputs are not ready. */
     RELEASED,
@@ -61,7 +67,10 @@ public record Inbox(
     }
   }
 
-  /** The entries with their indexes. Those without a window are only in {@code all}. */
+  /**
+   * A job's pending updates: all of them, those to check ({@code open}), and those that wait for
+   * another run ({@code held}). Entries without a time window are only in {@code all}.
+   */
   record Entries(
       WindowIndex<Entry> all, SortedTree<Entry> open, WindowIndex<Entry> held, long nextOrder) {
     private static final Comparator<Entry> ARRIVAL = Comparator.comparingLong(Entry::order);

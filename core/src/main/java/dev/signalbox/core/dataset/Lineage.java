@@ -150,8 +150,8 @@ public record Lineage(JobRegistry jobs, DatasetGraph reported) {
   }
 
   /**
-   * A message clause that names the dataset's producers. Runs store it, so rewording it needs a
-   * feature level.
+   * A message clause that names the jobs which produce the dataset. The text becomes part of the
+   * replicated state, so rewording it needs a new feature level.
    */
   public String producedBy(String dataset, Predicate<String> visible) {
     List<String> all = jobsOf(dataset, DatasetEdge.Kind.PRODUCES);

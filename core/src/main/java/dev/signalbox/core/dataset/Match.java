@@ -22,7 +22,10 @@ public record Match(@Nullable DataWindow window, DatasetCondition need, List<Str
   /** Keeps the JSON list of a run's updates safely below the size limit for a value. */
   private static final int JSON_BYTES_MAX = Bounds.VALUE_BYTES_MAX - 4_096;
 
-  /** The run that merges all updates without a window, if there are any. */
+  /**
+   * The one candidate run that would consume all of the job's pending dataset updates that have no
+   * time window. Empty if there are no such updates.
+   */
   static Optional<Match> withoutWindow(RegisteredJob job, Inbox inbox) {
     List<String> updated = inbox.withoutWindow().map(entry -> entry.pending().dataset()).toList();
     DatasetCondition trigger = job.schedule().datasets().trigger();
@@ -71,7 +74,8 @@ public record Match(@Nullable DataWindow window, DatasetCondition need, List<Str
             .map(name -> name.equals(pending.dataset()) ? own : enclosing(state, name, own))
             .min(DataWindow.PREFERRED)
             .orElse(own);
-    // After alignment, an update near a boundary may belong to the previous or next window.
+    // Aligning with the windows of earlier runs moves the bounds, which may leave the update
+    // outside. So also try the previous and next window, and take the one that includes the update.
     return Stream.of(window, window.neighbor(-1), window.neighbor(1))
         .map(inbox.runs().windows()::align)
         .filter(aligned -> aligned.includes(own))
@@ -98,7 +102,10 @@ public record Match(@Nullable DataWindow window, DatasetCondition need, List<Str
         .orElse(window);
   }
 
-  /** The longest window among the inputs. The result depends on which was updated last. */
+  /**
+   * Chooses the run's window: the longest window of any input dataset that includes {@code own},
+   * the window of the new update. The result depends on which input was updated last.
+   */
   private static DataWindow longest(
       Datasets datasets, DatasetCondition need, String updated, DataWindow own) {
     return need.datasets().stream()

@@ -25,11 +25,10 @@ public record Observation(
   public static final int DESCRIPTION_CHARS_MAX = 2_000;
 
   /**
-   * How the table came about, as dbt reports it.
-   *
-   * @param inputs the datasets that it was built from
-   * @param durationMs -1 if it is not known
-   * @param loadedMs the wall time of a source's newest row, or -1
+   * What dbt reports about building a table.
+   * @param inputs the datasets that the table was built from
+   * @param durationMs the build's duration; -1 if it is not known
+   * @param loadedMs the wall time of a source table's newest row, or -1
    */
   public record Build(List<String> inputs, long durationMs, long loadedMs) {
     public static final Build NONE = new Build(List.of(), -1, -1);
@@ -54,7 +53,7 @@ public record Observation(
     }
   }
 
-  /** The type may be empty. */
+  /** A column of the dataset's table. The type name may be empty. */
   public record Column(String name, String type) {}
 
   /** Ordinals are part of the disk format. */
@@ -67,7 +66,10 @@ public record Observation(
   /** The message is empty for a check that has passed. */
   public record Result(String name, Status status, String message) {}
 
-  /** Throws an {@link IllegalArgumentException} with a message for users. */
+  /**
+   * Validates the dataset's name and description. Throws an {@link IllegalArgumentException} with a
+   * message for users.
+   */
   public Observation {
     if (!Bounds.isName(dataset) || description.length() > DESCRIPTION_CHARS_MAX) {
       throw new IllegalArgumentException(

@@ -24,10 +24,10 @@ public record OffTimes(
     implements DatasetRecord {
   static final int KIND = 7;
 
-  /** Above this limit, the earliest spans are dropped. */
+  /** The most skipped periods stored per job. Above this, the earliest are dropped. */
   static final int SPANS_MAX = 2_000;
 
-  /** How many windows of a dataset's earlier history the first search covers. */
+  /** How far back, in windows, the first search for a schedule's skipped periods reaches. */
   private static final int EARLIER_WINDOWS_MAX = 2_000;
 
   public OffTimes {
@@ -54,7 +54,8 @@ public record OffTimes(
           new OffTimes(
               job.name(), window.unitMs(), fromMs, fromMs, window.tick().toMs(), List.of());
     } else if (startMs <= old.fromMs) {
-      // Doubling the range keeps a newest-first backfill from restarting the search each time.
+      // The window precedes the searched time range, so the search must restart earlier. At least
+      // double the range, or a backfill that runs newest first would restart it for every window.
       long fromMs = Math.min(startMs - 1, 2 * old.fromMs - old.wantedMs);
       next = new OffTimes(old.name, old.unitMs, fromMs, fromMs, old.wantedMs, old.spans);
     } else if (window.tick().toMs() >= old.knownMs) {

@@ -32,7 +32,8 @@ public record Pending(
     return new Pending(
         dataset,
         window,
-        // The list holds the latest updates, so clear it if newer ones were counted but not stored.
+        // An empty later.updates means that newer updates were counted but not stored, for lack of
+        // memory. The list must end with the newest update, so drop the older ones too.
         later.updates.isEmpty()
             ? List.of()
             : Stream.concat(updates.stream(), later.updates.stream()).toList(),

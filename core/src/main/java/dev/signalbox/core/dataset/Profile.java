@@ -141,7 +141,8 @@ public record Profile(String name, Observation schema, List<Entry> history)
           new Entry(
               entry.timeMs(), entry.run(), entry.job(), entry.window(), observed.measurements()));
     }
-    // Row counts must not evict the latest check results, which decide the dataset's state.
+    // Drop the oldest entries, but keep the only remaining one with check results, because those
+    // decide whether the dataset is failing.
     int limit = shrinks ? Math.max(2, history.size() - 1) : HISTORY_MAX;
     while (entries.size() > limit) {
       boolean onlyChecks =

@@ -47,7 +47,8 @@ public final class Readiness {
   private final List<String> joined;
 
   /**
-   * False under the rules of release 0.4, where existing data is ready even while producers run.
+   * Whether the consumer also waits for runs that are still writing its inputs. False under the
+   * rules of release 0.4, where any existing data counts as ready.
    */
   private final boolean waitsForWork;
 
@@ -72,7 +73,10 @@ public final class Readiness {
     return blockers.isEmpty() ? rule.ofAlternatives(keys.trigger(), match) : blockers;
   }
 
-  /** What a scheduled run waits for. Backfills of unscheduled jobs use the trigger's datasets. */
+  /**
+   * The upstream jobs and datasets that block the run for this scheduled time. A backfill of a job
+   * without a schedule waits for the datasets that normally trigger the job.
+   */
   static List<Blocker> ofTick(DatasetView state, RegisteredJob job, Tick tick, boolean backfill) {
     JobDatasets keys = job.schedule().datasets();
     DatasetCondition need =
@@ -86,7 +90,8 @@ public final class Readiness {
           .ifPresent(blockers::add);
     }
     DataWindow window = DataWindow.of(tick).orElse(null);
-    // A scheduled run fails instead of waiting for data from before the dataset's first window.
+    // Data from before a dataset's first window is not expected to arrive. Treat it as present, so
+    // that a scheduled run goes on to fail instead of waiting forever. Backfills keep waiting.
     Predicate<String> present =
         name ->
             has(state, name, window, tick.timeMs())
@@ -160,7 +165,10 @@ public final class Readiness {
     return new Blocker(Blocker.Kind.NO_DATA, dataset, "", 0, text);
   }
 
-  /** A dataset that the input derives from. It is the input itself if {@code direct}. */
+  /**
+   * A dataset and time window to check for unfinished writes: either the consumer's own input
+   * ({@code direct}), or a dataset upstream of that input.
+   */
   private record Source(String dataset, @Nullable DataWindow window, boolean direct) {}
 
   /** Searches upstream for an active, failed or pending run that has yet to write the input. */
@@ -208,7 +216,8 @@ public final class Readiness {
   }
 
   /**
-   * Widens the source's window: a longer upstream window, or a day in another time zone, depends on
+   * Further time windows of the source dataset to check for unfinished writes. If the dataset is
+   * produced in longer windows, or in days of another time zone, the needed data also depends on
    * data outside the consumer's window.
    */
   private Stream<Source> matchedWindows(Source source) {
@@ -328,8 +337,9 @@ public final class Readiness {
   }
 
   /**
-   * A trigger with {@code any} does not need all its datasets. It still waits for a run that has
-   * updated one of them and is rewriting another.
+   * Finds a producer run that has updated one of the trigger's datasets and is still rewriting
+   * another. The job waits for such a run even if its trigger needs only one of the datasets
+   * ({@code any}).
    */
   private List<Blocker> ofAlternatives(DatasetCondition trigger, Match match) {
     Holds holds = state.datasets().holds();

@@ -37,8 +37,8 @@ public class ReadinessRules {
   }
 
   /**
-   * The data that a scheduled run lacks. Only older feature levels check it here; the current one
-   * uses {@link Wakeups}.
+   * Describes the data that the dataset lacks for a scheduled run. Always empty here, because
+   * {@link Wakeups} checks the inputs instead; older feature levels override this method.
    */
   public Optional<String> lacks(DatasetView state, String dataset, Tick tick) {
     return Optional.empty();
@@ -68,14 +68,17 @@ public class ReadinessRules {
     return inbox.entries().all().withWindow();
   }
 
-  /** The producers that an alert for this job may name. */
+  /**
+   * Selects the upstream jobs whose names may appear in this job's alerts: those in its namespace.
+   */
   public Predicate<String> visibleTo(String job) {
     return FullName.sameNamespace(job);
   }
 
   /**
-   * The outputs that OpenLineage events list before any update. Consumers merge a run's events,
-   * so no event may list an unwritten output.
+   * The datasets that OpenLineage events list as a run's outputs before the run has written them.
+   * There are none: OpenLineage backends merge all events of a run, so a listed output would remain
+   * even if it was never written.
    */
   public List<String> presumedOutputs(DatasetUse declared) {
     return List.of();

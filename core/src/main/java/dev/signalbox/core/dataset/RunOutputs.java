@@ -37,7 +37,8 @@ final class RunOutputs {
   /** The datasets that the task is known to write, or may report as updated at run time. */
   Stream<String> possible(int task) {
     TaskSpec spec = run.taskSpec(task);
-    // A repeating task announces updates continuously, so consumers must not wait for its end.
+    // A program may report the same datasets as its job's earlier runs did. Leave those out for a
+    // repeating task: it reports updates as it goes, so consumers must not wait for its end.
     boolean announces = spec.action() instanceof Action.Program && !repeats(spec);
     return announces ? Stream.concat(known(task), reported(task).stream()) : known(task);
   }
@@ -88,22 +89,28 @@ final class RunOutputs {
                     .collect(Collectors.toCollection(TreeSet::new)));
   }
 
-  /** Whether a retry of the run would not have to run the task. */
+  /**
+   * Whether the task has no work left, even in a retry of the run: it succeeded, or was skipped for
+   * a reason other than an upstream failure.
+   */
   boolean isDone(int task) {
     TaskState now = run.task(task).state();
     return now == TaskState.SUCCEEDED
         || (now == TaskState.SKIPPED && !Upstream.isBlocked(run, task));
   }
 
-  /** Whether the task writes that dataset and window. {@code surely} excludes possible writes. */
+  /**
+   * Whether the task writes the dataset and window that {@code hold} names. If {@code surely} is
+   * false, datasets that the task may only report at run time count too.
+   */
   boolean writes(int task, Hold hold, boolean surely) {
     return (surely ? known(task) : possible(task)).anyMatch(hold.dataset()::equals)
         && Objects.equals(window(task).orElse(null), hold.window());
   }
 
   /**
-   * Whether any task has yet to write that dataset and window. The search starts after task {@code
-   * after}, where the next writer usually is.
+   * Whether any task has yet to write the dataset and window that {@code hold} names. The search
+   * starts after the task index {@code after}, where the next writer usually is.
    */
   boolean remains(Hold hold, int after, boolean surely) {
     int count = run.tasks().size();

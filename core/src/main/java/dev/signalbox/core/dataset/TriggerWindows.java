@@ -58,7 +58,8 @@ public final class TriggerWindows {
             .mapToLong(DataWindow::lengthMs)
             .max()
             .orElse(0);
-    // Months and days differ a little in length, and the windows after a weekend are longer.
+    // Runs use the longest windows among the inputs. Accept any window over three quarters of that
+    // length, because months and days vary in length, and the windows after a weekend are longer.
     Predicate<DataWindow> longEnough = window -> 4 * window.lengthMs() > 3 * longestMs;
     Stream<DataWindow> known =
         inputs.stream()

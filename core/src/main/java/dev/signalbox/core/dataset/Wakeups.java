@@ -221,7 +221,8 @@ public final class Wakeups {
         }
       }
     }
-    // Readiness widens windows as it walks upstream, so a change can affect neighboring windows.
+    // A pending run also waits for upstream windows that extend beyond its own (see Readiness). So
+    // add a margin to the changed time range, to recheck the runs of neighboring windows too.
     long marginMs = triggered.isEmpty() ? 0 : 2 * longestWindowMs(state.datasets(), datasets);
     var times =
         new DataWindow.Range(change.times().from() - marginMs, change.times().to() + marginMs);
@@ -239,7 +240,8 @@ public final class Wakeups {
   }
 
   /**
-   * An upper bound on the time span of one window of these datasets, including matching by date.
+   * The length of the longest window of these datasets, plus slack because daily windows match by
+   * local date even if their exact times differ.
    */
   static long longestWindowMs(Datasets datasets, Collection<String> names) {
     long longestMs =

@@ -9,7 +9,10 @@ import org.jspecify.annotations.Nullable;
 
 /** An immutable set whose items can be found by their windows. An item may have no window. */
 final class WindowIndex<T> {
-  /** Two windows that overlap by their local dates are closer than this. */
+  /**
+   * The search margin for windows that are compared by local date. Two such windows can share a
+   * date without overlapping in absolute time, but they are never this far apart.
+   */
   static final long DATE_SLACK_MS = 3 * 24 * 3_600_000L;
 
   private final Function<T, @Nullable DataWindow> windowOf;
@@ -22,7 +25,9 @@ final class WindowIndex<T> {
     this.items = items;
   }
 
-  /** The comparator distinguishes items with equal windows. */
+  /**
+   * Creates an empty index. {@code ties} orders, and so distinguishes, items with equal windows.
+   */
   static <T> WindowIndex<T> empty(Function<T, @Nullable DataWindow> windowOf, Comparator<T> ties) {
     Comparator<T> order =
         (one, other) -> {

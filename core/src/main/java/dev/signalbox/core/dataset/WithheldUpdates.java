@@ -82,7 +82,10 @@ public final class WithheldUpdates {
     return JsonArray.of(items);
   }
 
-  /** Returns nothing for malformed items, because a task can write anything to the same output. */
+  /**
+   * Parses one stored update. A malformed one is ignored, because the updates are stored in an
+   * ordinary task output, which the user's task can overwrite with anything.
+   */
   private static Stream<Announcement> parse(List<String> items) {
     if (items.size() < FIRST_FIELD || !Bounds.isName(items.getFirst())) {
       return Stream.empty();

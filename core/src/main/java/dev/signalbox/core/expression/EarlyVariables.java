@@ -16,8 +16,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Variables in data sources, images and parameter defaults. They are replaced when a run begins,
- * because they decide where its tasks run.
+ * Substitutes {@code ${vars.NAME}} references in data sources, container images and parameter
+ * defaults. These are replaced as soon as a run begins, earlier than other references, because they
+ * decide where its tasks run.
  */
 public final class EarlyVariables {
   private static final Pattern REFERENCE =
@@ -116,7 +117,8 @@ public final class EarlyVariables {
   }
 
   /**
-   * Whether the value equals a default that contains variables. Such a value is validated later.
+   * Whether the parameter's value is its default and still contains {@code ${vars.NAME}}
+   * references. Such a value can be validated only after they are replaced.
    */
   static boolean isDefault(JobSpec job, String name, String value) {
     return areIn(value) && value.equals(job.params().get(name));

@@ -63,7 +63,8 @@ public record Expression(String path, @Nullable String fallback, List<Filter> fi
                   case "each" -> !task.fanOut().isNone() || !task.get(TaskOption.ITEM).isEmpty();
                   case "state" ->
                       task.get(TaskOption.STATE).containsKey(found.path.split("\\.", -1)[1]);
-                  // "self" reads the task's earlier outputs, so the first attempt needs a default.
+                  // "self" reads the outputs of the task's earlier attempts. The first attempt has
+                  // none, so the text counts as a reference only if it has a default.
                   case "self" -> found.fallback != null;
                   default -> true;
                 });

@@ -20,7 +20,10 @@ public final class ExpressionException extends Exception {
     return String.valueOf(super.getMessage());
   }
 
-  /** A possibly more detailed text than the message, which cannot change because runs store it. */
+  /**
+   * The error text, possibly with more detail than {@link #getMessage}. The message itself cannot
+   * be reworded, because it is stored in the replicated state of runs.
+   */
   public String explanation() {
     return explanation;
   }

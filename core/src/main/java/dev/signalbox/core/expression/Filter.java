@@ -120,7 +120,10 @@ public record Filter(String name, String argument) {
     }
   }
 
-  /** Applies the filter to a date or time. The zone is used only if the time has its offset. */
+  /**
+   * Applies the filter to a date or time. The daylight saving rules of {@code zone} apply only if
+   * the value has a UTC offset, and it is the zone's offset at that time.
+   */
   private TypedValue applyToTime(TypedValue value, @Nullable TimeZoneRules zone)
       throws ExpressionException {
     Matcher parts = TIME.matcher(value.text());
@@ -147,7 +150,10 @@ public record Filter(String name, String argument) {
     }
   }
 
-  /** Days and longer units keep the local time, and shorter units are elapsed time. */
+  /**
+   * Applies the filter in a time zone. Adding days or longer units keeps the local time of day
+   * across daylight saving changes. Shorter units add elapsed time.
+   */
   private TypedValue applyInZone(OffsetDateTime time, TimeZoneRules zone) {
     if (name.equals("add")) {
       OffsetDateTime sum = time.plus(amount(), unit());
@@ -159,7 +165,8 @@ public record Filter(String name, String argument) {
     if (!argument.endsWith("%z") || !parts.matches()) {
       return new TypedValue(text, ValueType.TEXT);
     }
-    // A pattern such as %FT09:00%z names another time, at which the offset may differ.
+    // A format such as %FT09:00%z replaces the time of day, which may cross a daylight saving
+    // change. So recompute the UTC offset for the formatted time.
     return new TypedValue(
         text.substring(0, parts.start(3)) + zone.atLocalTime(time(parts)).getOffset().getId(),
         ValueType.RUN_TIME);

@@ -26,7 +26,7 @@ public final class JobParameters {
   public static Set<String> required(JobSpec spec) {
     Set<String> names = new LinkedHashSet<>();
     for (TaskSpec task : spec.tasks()) {
-      // A nested job has its own parameters.
+      // Skip the tasks of nested jobs: they read that job's parameters, not this job's.
       if (task.parent().isEmpty()) {
         names.addAll(References.required(task));
         names.addAll(References.inText(task.get(TaskOption.STATE_KEY)));
@@ -54,7 +54,10 @@ public final class JobParameters {
         || required(spec).contains(name);
   }
 
-  /** A job that declares no parameters may read any by name in its SQL. */
+  /**
+   * Whether the job accepts parameters of any name. It does if it declares none, because its SQL
+   * may read parameters without declaring them.
+   */
   private static boolean acceptsAny(JobSpec spec) {
     return spec.params().isEmpty() && spec.parameters().isEmpty();
   }

@@ -29,7 +29,9 @@ public class Release04Values extends ValueRules {
   }
 
   /**
-   * In 0.4, only conditions use declared types, and null is empty text in tasks with expressions.
+   * Evaluates an operand of a condition. In release 0.4 only conditions used a parameter's declared
+   * type, so it is applied here. Null becomes empty text if the task uses the extended reference
+   * syntax (fields, defaults and filters).
    */
   @Override
   TypedValue operand(Expression expression, Resolver names) throws ExpressionException {
@@ -44,7 +46,10 @@ public class Release04Values extends ValueRules {
             .orElse(value.type()));
   }
 
-  /** Approvals store the type BOOLEAN, but it is ignored. */
+  /**
+   * Treats stored booleans as untyped. The boolean inputs of approval tasks are stored with their
+   * type, but release 0.4 ignored it.
+   */
   @Override
   ValueType typeOf(Scope scope, String name, ValueType stored) {
     return stored == ValueType.BOOLEAN ? ValueType.UNKNOWN : stored;
@@ -65,7 +70,10 @@ public class Release04Values extends ValueRules {
     return type.basicValueType();
   }
 
-  /** Only JSON values and task outputs keep their type. */
+  /**
+   * The value that a loop iterates over. In release 0.4 it loses its type, unless it is JSON or a
+   * task output.
+   */
   @Override
   public TypedValue loopList(String reference, TypedValue value) {
     return value.type() == ValueType.JSON || ValueNames.isOutput(reference)
@@ -78,7 +86,10 @@ public class Release04Values extends ValueRules {
     return type.isJson();
   }
 
-  /** Under the 0.4 rules, runs lack most parameter types, so any job version may supply them. */
+  /**
+   * Always takes a nested job's parameter types from its latest registered version, even if another
+   * version is running. Under the 0.4 rules, the run itself does not store most of these types.
+   */
   @Override
   public boolean sharesDeclarations(int registeredVersion, int nestedVersion) {
     return true;

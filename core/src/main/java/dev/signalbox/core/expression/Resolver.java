@@ -28,7 +28,10 @@ import org.jspecify.annotations.Nullable;
  * <p>A text is replaced in one pass, so a value that contains a reference stays as it is.
  */
 public final class Resolver {
-  /** Twice what Linux accepts for the arguments and the environment of a process. */
+  /**
+   * The most characters that one substitution may insert for its references. It is twice what Linux
+   * accepts for the arguments and the environment of a process.
+   */
   private static final int INSERTED_CHARS_MAX = 4 * 1024 * 1024;
 
   private final Scope scope;
@@ -197,7 +200,7 @@ public final class Resolver {
 
   /** Replaces references in several texts, and limits the total size of the inserted values. */
   private final class Pass {
-    /** Null to leave references to secrets unresolved. */
+    /** The secret values to substitute, by name; null to leave references to secrets unresolved. */
     private final @Nullable Map<String, String> secrets;
 
     private long inserted;

@@ -52,7 +52,8 @@ public final class SecretReferences {
 
   /** Whether the task names a secret where other users of the machine could read it. */
   public static boolean areExposed(TaskSpec task) {
-    // The targets of copies and the settings of extensions are not on a command line.
+    // Other OS users can read a process's command line. The targets of copy tasks and the settings
+    // of extension tasks never appear there, so secrets in them are not exposed.
 boolean hidden = task.action() instanceof Action.Extension || task.action() instanceof Action.Copy || task.action() instanceof Action.Loop;
     return namesIn(task.workdir()).findAny().isPresent()
         || (!hidden

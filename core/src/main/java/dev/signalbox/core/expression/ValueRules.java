@@ -65,7 +65,10 @@ public class ValueRules {
     return value.exactJson();
   }
 
-  /** The type of a value that an approver enters. Text is never split into list items. */
+  /**
+   * The value type for a field of an approval form. A text field gets the plain text type, so that
+   * it is never split into list items.
+   */
   public ValueType typeOfInput(Parameter.Type type) {
     return type == Parameter.Type.TEXT ? type.basicValueType() : type.valueType();
   }
@@ -104,7 +107,10 @@ public class ValueRules {
     all.putAll(prefix, outputs);
   }
 
-  /** Whether the task can store values between runs. In a loop, only the items can. */
+  /**
+   * Whether the task can store values between runs. An unexpanded for-each task cannot; only the
+   * tasks generated for its items can.
+   */
   public boolean hasState(TaskSpec task) {
     return !task.fanOut().isDue();
   }

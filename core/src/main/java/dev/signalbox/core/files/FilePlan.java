@@ -14,12 +14,13 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * What a worker must know about the rest of the run to move the files of one task.
- *
+ * Tells a worker which files to fetch before a task and to collect after it. Artifacts are the
+ * files that tasks pass to each other.
  * @param inputs the artifacts that the task receives; a later one may overwrite an earlier one
- * @param inPlace whether all of them were written in the task's own directory on its own worker
+ * @param inPlace whether all inputs were written in the task's own directory on its own worker
  * @param upstream all upstream tasks with artifacts, whether or not this task receives them
- * @param outputNames the task outputs that later tasks read; a file that one names is an artifact
+ * @param outputNames the task outputs that later tasks read; if such an output's value names a
+ * file, that file becomes an artifact
  */
 public record FilePlan(
     List<Artifact> inputs,
@@ -80,7 +81,7 @@ public record FilePlan(
     if (!equals(NONE)) {
       Artifact.write(inputs, out);
       out.bool(inPlace).strings(upstream, upstream.size()).strings(outputNames, outputNames.size());
-      // The format of release 0.3.0 ends here: its workers and servers ignore or omit the rest.
+      // This field comes last for compatibility: release 0.3.0 neither reads nor writes it.
       shared.write(out);
     }
     return out.toByteArray();

@@ -26,14 +26,14 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
- * What a worker needs to know about a working directory that outlives the attempt. A task there
- * must get the files that it would get on a machine of its own.
- *
- * @param assetsIn the job's directory, if it has the originals of the task's assets; else empty
- * @param assetsListed whether the job file names its assets by path, so that a missing original was
- *     deleted. Inline assets never had one.
+ * Describes a persistent working directory, which other tasks and runs may also write to. The
+ * worker uses this to ensure that a task sees the same files as it would on a machine of its own.
+ * @param assetsIn the job file's directory, if the task runs where its assets (the files submitted
+ * with the job) were read from; else empty
+ * @param assetsListed whether the job file names its assets by path, so that a missing file must
+ * have been deleted. Assets whose content is in the job file never existed on disk.
  * @param sequential whether the run is one chain of tasks, so that no tasks run in parallel
- * @param rivals parallel tasks that declare an artifact which this task receives from another one
+ * @param rivals parallel tasks that may overwrite an artifact which this task receives
  */
 public record SharedDirectory(
     String assetsIn,
@@ -44,10 +44,10 @@ public record SharedDirectory(
   public static final SharedDirectory NONE = new SharedDirectory("", false, List.of());
 
   /**
-   * A parallel task that writes where an upstream task has written.
-   *
+   * A parallel {@code task} that declares the same output path as the upstream task {@code
+   * producer}, and so may overwrite its files.
    * @param sameJob whether both are the same task in different calls of nested jobs, so that they
-   *     also write the same file names within a directory
+   * also write the same file names within a directory
    */
   public record Rival(String pattern, String producer, String task, boolean sameJob) {}
 
@@ -169,7 +169,7 @@ public record SharedDirectory(
                 .bool(each.sameJob()));
     out.varint(reused.size());
     reused.forEach(each -> each.write(out));
-    // The format of release 0.4.0 ends here: its workers and servers ignore or omit the rest.
+    // This field comes last for compatibility: release 0.4.0 neither reads nor writes it.
     out.bool(assetsListed);
   }
 

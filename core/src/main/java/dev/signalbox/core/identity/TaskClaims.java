@@ -42,8 +42,8 @@ public record TaskClaims(String subject, Map<String, String> claims) {
         .flatMap(now -> now.version(version))
         .map(JobVersion::source)
         .filter(source -> !source.repository().isEmpty())
-        // Compare commits, because a job that is deleted and registered again reuses version
-        // numbers.
+        // Add the git claims only if this version has the run's commit. Its number alone may be
+        // misleading, because a job that is deleted and registered again reuses version numbers.
         .filter(source -> nested || source.commit().equals(RunMetadata.of(run).commit()))
         .ifPresent(
             source -> {
@@ -54,7 +54,10 @@ public record TaskClaims(String subject, Map<String, String> claims) {
     return new TaskClaims("namespace:" + namespace + ":job:" + FullName.name(job), claims);
   }
 
-  /** A nested job's tasks have the calling task's name and a dot in front. */
+  /**
+   * The task's name as written in its own job. For a task of a nested job, this strips the prefix
+   * that the run adds: the calling task's name and a dot.
+   */
   private static String nameInJob(TaskSpec task) {
     return task.parent().isEmpty()
         ? task.name()

@@ -52,7 +52,9 @@ public sealed interface Action {
   /** Runs as a process or in a container. */
   sealed interface Program extends Action {}
 
-  /** Runs in the SQL process. */
+  /**
+   * An action that runs in the SQL process, the separate process that executes database statements.
+   */
   sealed interface Database extends Program {
     Sql sql();
 
@@ -315,7 +317,10 @@ public sealed interface Action {
     }
   }
 
-  /** Packs the jobs of a git commit for the server to apply. It is stored as a command. */
+  /**
+   * Fetches a git commit and packs its job files, which the server then registers. The log encodes
+   * this action as a command line that starts with {@link #PROGRAM}.
+   */
   record Sync(List<String> arguments) implements Program {
     public static final String PROGRAM = "signalbox-sync";
 
@@ -335,10 +340,10 @@ public sealed interface Action {
   }
 
   /**
-   * A job whose tasks become tasks of the run.
-   *
-   * @param values its arguments; once it has begun, all its parameters and variables
-   * @param version the one whose tasks are in the run; 0 until it begins
+   * Calls another registered job by adding its tasks to the current run.
+   * @param values the call's arguments; once the tasks are added, all parameters and variables of
+   * the called job
+   * @param version the job version whose tasks were added; 0 until then
    * @param assets the files of that version
    */
   record NestedJob(String name, Values values, int version, Assets assets) implements JobCall {
@@ -447,7 +452,8 @@ public sealed interface Action {
 
     @Override
     public Action map(UnaryOperator<String> change) {
-      // Keep this order: runs store an error that names the first unresolved reference.
+      // Substitute "contains" first. The error for the first unresolved reference is stored in the
+      // run, so another order would change the result of replaying the log.
       String text = change.apply(contains);
       return new Probe(change.apply(file), change.apply(url), text, everyMs);
     }

@@ -25,7 +25,10 @@ public final class ActionCodec {
   private static final int SQL_WITH_SETUP = 5;
   private static final int JOB = 6;
 
-  /** Not an action: this tag precedes one, with the name of the task that called the nested job. */
+  /**
+   * The tag that marks a task of a nested job. It is followed by the name of the calling task, and
+   * then by the task's actual action.
+   */
   static final int PARENT = 7;
 
   private static final int PROBE = 8;
@@ -137,7 +140,10 @@ case Action.Sql sql -> writeSql(sql, out);
     return rest;
   }
 
-  /** Decodes an expanded loop's placeholder, which is recognized only after the task is read. */
+  /**
+   * Builds the action of the placeholder task that remains after a loop is expanded. It has no tag
+   * of its own, so the caller can recognize it only after decoding the whole task.
+   */
   static Action.Loop readLoop(Map<TaskOption<?>, Object> stored) {
     Map<TaskOption<?>, Object> own = new TreeMap<>(stored);
     own.keySet().retainAll(KIND_OPTIONS);

@@ -47,13 +47,18 @@ public final class Assets {
 
   private final String id;
 
-  /** Empty if only the id is known. */
+  /**
+   * The encoded names and contents of the files. Empty if this instance has only the bundle's id.
+   */
   private final byte[] packed;
 
-  /** Computed lazily and cached, because every run needs it. */
+  /**
+   * The namespace variables that the files refer to. Computed lazily and cached, because every run
+   * of the job needs them.
+   */
   private volatile @Nullable Set<String> variables;
 
-  /** The files that are too large or too many for the log. */
+  /** A separately stored archive of the files that are too large or too many for the Raft log. */
   private final @Nullable Blob archive;
 
   private Assets(String id, byte[] packed, @Nullable Blob archive) {

@@ -17,7 +17,10 @@ public final class Bounds {
   /** The maximum size of an argument, variable or parameter. Linux allows 128 KiB for each. */
   public static final int VALUE_BYTES_MAX = 64 * 1024;
 
-  /** A shorter secret is not masked, because it would also match ordinary text. */
+  /**
+   * The minimum length of a secret that is masked in task output. A shorter one would also match
+   * ordinary text.
+   */
   public static final int MASKED_BYTES_MIN = 8;
 
   public static final int ARGV_MAX = 1_000;

@@ -20,10 +20,13 @@ public record Check(
   /** The maximum number of checks per task. */
   public static final int COUNT_MAX = 50;
 
-  /** Followed by a check's index, names the task output that holds its row count. */
+  /** The name prefix of the task outputs with each check's row count. The check's index follows. */
   public static final String COUNT_OUTPUT = "signalbox_check_";
 
-  /** Followed by a check's index, names the output with its table's column names and types. */
+  /**
+   * The name prefix of the task outputs with a checked table's column names and types. The check's
+   * index follows.
+   */
   public static final String COLUMNS_OUTPUT = "signalbox_columns_";
 
   /**
@@ -79,7 +82,8 @@ public record Check(
     return sql.toString();
   }
 
-  // A user's SQL is followed by a line break, because it may end with a comment.
+  // The SQL after FROM that selects the rows which this check counts. A line break follows any
+  // user-written SQL, so that a trailing {@code --} comment cannot hide the closing parenthesis.
   private String countedRows() {
     String selected = table + " WHERE (" + (where.isEmpty() ? "1 = 1" : where + "\n") + ")";
     return switch (rule) {
@@ -97,7 +101,8 @@ public record Check(
   }
 
   /**
-   * Qualifies the columns. Otherwise a missing column such as {@code user} is read as a function.
+   * Prefixes each column with the table alias. Otherwise the database could read a missing column
+   * such as {@code user} as the SQL function of that name, instead of reporting an error.
    */
   private static String qualified(List<String> columns, String separator) {
     return "checked." + String.join(separator + "checked.", columns);

@@ -76,7 +76,10 @@ public final class Datasource {
         : task.get(TaskOption.DATASOURCE);
   }
 
-  /** Returns the task with another data source. For non-SQL tasks, the default one means none. */
+  /**
+   * Returns a copy of the task with another data source. For a non-SQL task, passing {@link
+   * #DEFAULT} removes its data source.
+   */
   public static TaskSpec replace(TaskSpec task, String source) {
     if (source.equals(of(task))) {
       return task;

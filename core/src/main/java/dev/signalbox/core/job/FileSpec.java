@@ -25,7 +25,10 @@ public record FileSpec(
   public static final FileSpec NONE = new FileSpec("", List.of(), null, "", List.of());
   public static final int PATTERNS_MAX = 100;
 
-  /** The program is held in memory while it runs. */
+  /**
+   * The maximum size of a task's SQL file, limited because the whole text is held in memory while
+   * it runs.
+   */
   public static final long SQL_FILE_BYTES_MAX = 256L << 20;
 
   /** The approximate encoded size of an artifact reference, without its task's name. */

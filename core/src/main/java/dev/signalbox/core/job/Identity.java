@@ -20,11 +20,17 @@ public record Identity(
   public static final Identity NONE = new Identity(Map.of(), "", "");
   public static final int FILES_MAX = 8;
 
-  /** Every token's header begins with this JSON. Its length is a multiple of three bytes. */
+  /**
+   * The JSON with which every identity token's header begins. Its length is a multiple of three
+   * bytes, so its Base64 encoding is a fixed prefix of every token.
+   */
   public static final String HEADER_START =
       "{\"typ\":\"JWT\",\"alg\":\"RS256\",\"kid\":\"signalbox-k";
 
-  /** The prefix of every encoded token. Logs use it to mask tokens that are issued later. */
+  /**
+   * The prefix of every encoded identity token. Log masking looks for it, so that it also hides
+   * tokens that are issued after the task has started.
+   */
   public static final String TOKEN_START =
       Base64.getUrlEncoder().encodeToString(HEADER_START.getBytes(StandardCharsets.UTF_8));
 

@@ -30,7 +30,10 @@ public enum JobRules {
     this.text = text;
   }
 
-  /** A task has its own rules, because a run can contain several jobs. */
+  /**
+   * The release whose behavior the task gets. It is stored per task, because a run can contain the
+   * tasks of nested jobs that chose another release.
+   */
   public static JobRules of(TaskSpec task) {
     JobRules declared = task.get(TaskOption.RULES);
     return declared == UNSET && task.get(TaskOption.PREDATES_LEVEL_5) ? V0_4 : declared;

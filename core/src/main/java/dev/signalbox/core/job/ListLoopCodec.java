@@ -31,7 +31,8 @@ final class ListLoopCodec {
           name.endsWith("." + item) ? name.length() - item.length() - 1 : name.lastIndexOf('.');
       return name.substring(0, Math.max(0, dot));
     }
-    // These kinds have no environment, so the loop's name ends at the first dot of their own name.
+    // Job calls and waits have no environment variable with the loop item. So assume that the name
+    // is LOOP.ITEM, and cut it at the first dot after any nested job's prefix.
     return task.action() instanceof Action.JobCall || task.action() instanceof Action.Wait
         ? name.substring(0, Math.max(0, name.indexOf('.', task.parent().length() + 1)))
         : "";

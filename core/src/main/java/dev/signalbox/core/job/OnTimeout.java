@@ -4,6 +4,9 @@ package dev.signalbox.core.job;
 public enum OnTimeout {
   FAIL,
   SKIP,
-  /** Only for tasks that wait. An approval gets the defaults of its inputs. */
+  /**
+   * The task succeeds. Only allowed for tasks that wait. An approval task then outputs the default
+   * values of its form.
+   */
   SUCCEED
 }

@@ -149,7 +149,10 @@ public record Parameter(
         : Optional.of(each + "a match for " + constraints.pattern());
   }
 
-  /** Objects are equal whatever the order and spacing of their fields is. */
+  /**
+   * Whether the value is one of the allowed choices. JSON values are compared regardless of field
+   * order and whitespace.
+   */
   private boolean isChoice(String value) {
     return type.isJson()
         ? choices.stream().map(JsonArray::canonical).anyMatch(JsonArray.canonical(value)::equals)

@@ -25,17 +25,23 @@ public record Resources(SortedMap<String, Long> amounts) implements Comparable<R
   public static final String MEMORY = "memory";
   public static final String GPU = "gpu";
 
-  /** Limits the processes and threads of an attempt. Workers have no capacity for it. */
+  /**
+   * The resource name that limits an attempt's processes and threads. It is only a limit: unlike
+   * CPUs and memory, it is not taken from a worker's capacity.
+   */
   public static final String PROCESSES = "processes";
 
   public static final Resources NONE = of(Map.of());
   public static final int NAMES_MAX = 16;
   public static final String NAME_PATTERN = "^[a-z][a-z0-9./_-]{0,127}$";
 
-  /** An attempt's GPUs are stored as a bit mask in a long. */
+  /** The maximum number of GPUs, because an attempt's GPUs are stored as a bit mask in a long. */
   public static final int GPUS_MAX = Long.SIZE;
 
-  /** Docker's minimum. A smaller number is most likely a size without its unit. */
+  /**
+   * The smallest memory amount allowed, which is Docker's minimum. A smaller number is most likely
+   * a size whose unit was forgotten.
+   */
   private static final long MEMORY_BYTES_MIN = 6L << 20;
 
   /** With these maximums, the sum over all live attempts fits a long. */

@@ -14,19 +14,34 @@ import java.util.Optional;
 public record RunStage(Kind kind, int runs) {
   public static final String VARIABLE = "SIGNALBOX_TO_RUN_STAGE";
 
-  /** The SQL program's working directory, for a task that itself runs in a private directory. */
+  /**
+   * The environment variable with the SQL program's working directory, for a generated task that
+   * itself runs in a private directory.
+   */
   public static final String WORKDIR_VARIABLE = "SIGNALBOX_TO_RUN_WORKDIR";
 
-  /** Lists, comma-separated, the earlier tasks whose outputs the chain's last task republishes. */
+  /**
+   * The environment variable that lists, comma-separated, the earlier tasks generated from the same
+   * SQL program. The last generated task republishes their outputs as its own.
+   */
   public static final String EARLIER_VARIABLE = "SIGNALBOX_TO_RUN_EARLIER";
 
-  /** Names the SQL task whose data source the worker passes to the container. */
+  /**
+   * The environment variable that names the SQL task whose data source the worker passes to the
+   * container of a {@code TO RUN} statement.
+   */
   public static final String SOURCE_TASK_VARIABLE = "SIGNALBOX_TO_RUN_SOURCE_TASK";
 
-  /** The file with the selected rows. */
+  /**
+   * The environment variable that names the container's input file, which has the rows that a
+   * {@code SELECT ... TO RUN} statement selected.
+   */
   public static final String INPUT_VARIABLE = "SIGNALBOX_TO_RUN_INPUT";
 
-  /** The files for the INTO tables, separated by commas. */
+  /**
+   * The environment variable that lists, comma-separated, the container's output files: one for
+   * each table in the statement's {@code INTO} clause.
+   */
   public static final String OUTPUT_VARIABLE = "SIGNALBOX_TO_RUN_OUTPUT";
 
   public static final String IMAGE_VARIABLE = "SQLFLOW_TO_RUN_IMAGE";
@@ -35,11 +50,13 @@ public record RunStage(Kind kind, int runs) {
   public static final Action IMAGE_COMMAND = new Action.Command(List.of("(the image's command)"));
 
   public enum Kind {
-    /** Runs the statements up to the next TO RUN. */
+    /** Runs the SQL statements up to the next {@code TO RUN} statement, which runs a container. */
     SQL,
-    /** Writes the rows of the next TO RUN to a file. */
+    /**
+     * Writes the rows that the next {@code TO RUN} statement selects to its container's input file.
+     */
     EXPORT,
-    /** Loads the INTO tables of the TO RUN statement from files. */
+    /** Loads the container's output files into the tables that {@code TO RUN ... INTO} names. */
     IMPORT;
 
     public String word() {

@@ -33,7 +33,9 @@ public final class SpecCodec {
       spec.assets().write(out.string(ASSETS));
     }
     if (!spec.limits().isNone()) {
-      // The limits are marked by an empty name followed by a parameter count of 0.
+      // The optional run limits precede the job's name. An empty string, never a valid name,
+      // followed by 0 tells the decoder that they follow; a positive count would introduce
+      // parameters.
       RunLimits limits = spec.limits();
       out.string("").varint(0).string(limits.key());
       out.varint(limits.atMost()).u8(limits.whenFull().ordinal());

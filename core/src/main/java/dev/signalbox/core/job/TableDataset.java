@@ -32,7 +32,10 @@ public final class TableDataset {
         : prefix(plain(source)).map(prefix -> valid(own.startsWith(prefix) ? own : prefix + own));
   }
 
-  /** The table's name must be in lower case. */
+  /**
+   * Removes a default schema ({@code main}, {@code public} or {@code dbo}) from a table name, which
+   * must be in lower case.
+   */
   public static String withoutDefaultSchema(String table) {
     return DEFAULT_SCHEMA.matcher(table).replaceFirst("");
   }

@@ -46,7 +46,8 @@ public final class TaskGroups {
       names.add(written.name());
     }
     String loop = loop(written);
-    // The parser removes a loop task when it expands the list, so a task of that name is unrelated.
+    // A loop over a literal list has no task of its own after parsing. If the job has a task with
+    // that loop's name, it is an unrelated task, so do not list it as an ancestor.
     if (!loop.isEmpty() && (written.fanOut().isOfItem() || job.indexOf(loop) < 0)) {
       names.add(loop);
     }

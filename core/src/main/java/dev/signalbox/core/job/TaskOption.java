@@ -19,7 +19,7 @@ import java.util.function.ToLongFunction;
 public final class TaskOption<T> implements Comparable<TaskOption<?>> {
   private static final TaggedFields.Schema FIELDS = new TaggedFields.Schema();
 
-  /** Each option adds itself while this class is loaded. */
+  /** All declared options. The constructor adds each one while this class is initialized. */
   private static final List<TaskOption<?>> ALL = new ArrayList<>();
 
   public static final TaskOption<FileSpec> FILES =
@@ -30,13 +30,19 @@ public final class TaskOption<T> implements Comparable<TaskOption<?>> {
           FileSpec::write,
           FileSpec::bytes);
 
-  /** Whether the task's references may have fields, defaults and filters, or those are literal. */
+  /**
+   * Whether the task's {@code ${...}} references may use field access, defaults and filters. If
+   * not, a reference with that syntax is left as literal text.
+   */
   public static final TaskOption<Boolean> EXPRESSIONS = flag(2, Feature.EXPRESSIONS);
 
   /** The upstream tasks whose outputs this task reads, named relative to its own job. */
   public static final TaskOption<List<String>> READS = texts(3, Feature.EXPRESSIONS);
 
-  /** The loop item of a task that uses expressions, as a single-element list. */
+  /**
+   * The for-each item that this task was generated for, as a single-element list; empty if none is
+   * recorded. Expressions read it as {@code each}.
+   */
   public static final TaskOption<List<String>> ITEM = texts(4, Feature.EXPRESSIONS);
 
   /** Whether the task may fail without failing the run. */
@@ -100,7 +106,8 @@ public final class TaskOption<T> implements Comparable<TaskOption<?>> {
       of(21, Feature.DATASETS, DatasetUse.NONE, DatasetUse::read, DatasetUse::write);
 
   /**
-   * A registered dbt task's data source before variable substitution, used to name its datasets.
+   * A registered dbt task's data source as written, before variables are substituted. The dataset
+   * names of its tables are derived from this text.
    */
   public static final TaskOption<String> TABLE_SOURCE =
       of(22, Feature.DATASETS, "", ByteReader::string, (source, out) -> out.string(source));
@@ -114,7 +121,10 @@ public final class TaskOption<T> implements Comparable<TaskOption<?>> {
   /** Whether the task's loop item is a JSON string, although it looks like another JSON value. */
   public static final TaskOption<Boolean> TEXT_ITEM = flag(25, Feature.TYPED_VALUES);
 
-  /** A key with parameter references. The task stores separate values for each resolved key. */
+  /**
+   * A key such as {@code ${params.customer}} that partitions the values which the task stores
+   * between runs. Each resolved key has its own values.
+   */
   public static final TaskOption<String> STATE_KEY =
       of(26, Feature.STATE_KEYS, "", ByteReader::string, (key, out) -> out.string(key));
 
@@ -148,7 +158,10 @@ public final class TaskOption<T> implements Comparable<TaskOption<?>> {
    */
   public static final TaskOption<Boolean> ARTIFACTS_ALWAYS = flag(34, Feature.FAILURE_ARTIFACTS);
 
-  /** Each attempt's resource request and limit. In a run, it includes the policy's defaults. */
+  /**
+   * The resources, such as CPUs and memory, that each attempt reserves and is limited to. In a
+   * run's copy of the task, the defaults of the namespace's policy are filled in.
+   */
   public static final TaskOption<Resources> RESOURCES =
       of(35, Feature.RESOURCES, Resources.NONE, Resources::read, Resources::write);
 
@@ -186,6 +199,7 @@ public final class TaskOption<T> implements Comparable<TaskOption<?>> {
   private final ToLongFunction<T> size;
 
   /**
+   * Creates an option and adds it to {@link #ALL}.
    * @param fallback the default, which is not stored and so can never change
    * @param size roughly the bytes that a value takes in the log
    */
@@ -241,7 +255,8 @@ public final class TaskOption<T> implements Comparable<TaskOption<?>> {
   /** The bytes that a task's options count toward the size of its job. */
   public static long bytes(TaskSpec task) {
     Map<TaskOption<?>, Object> all = stored(task);
-    // An upgrade must not push a job over the limit.
+    // A cluster upgrade adds PREDATES_LEVEL_5 to existing jobs. Do not count it, or the upgrade
+    // could push a job over the size limit.
     return all.keySet().stream()
         .filter(option -> !option.equals(PREDATES_LEVEL_5))
         .mapToLong(option -> option.sizeIn(all))

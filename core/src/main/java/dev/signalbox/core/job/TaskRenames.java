@@ -10,7 +10,10 @@ public final class TaskRenames {
   private final JobSpec job;
   private final Map<String, String> byOldName = new TreeMap<>();
 
-  /** The job must be as it was written, without generated tasks. */
+  /**
+   * Collects the job's {@code renamed-from} keys. The job must be as it was submitted, without the
+   * tasks that loops and nested jobs add at run time.
+   */
   public TaskRenames(JobSpec job) {
     this.job = job;
     TaskGroups groups = null;
@@ -23,7 +26,10 @@ public final class TaskRenames {
     }
   }
 
-  /** Also undoes the renames of the previous version, if the job has gone back to the old names. */
+  /**
+   * Collects the job's task renames, and also handles a rollback: if {@code previous} renamed a
+   * task and {@code job} uses the old name again, that counts as a rename back.
+   */
   public TaskRenames(JobSpec job, JobSpec previous) {
     this(job);
     Map<String, String> earlier = new TaskRenames(previous).byOldName;
@@ -41,7 +47,10 @@ public final class TaskRenames {
     return Collections.unmodifiableMap(byOldName);
   }
 
-  /** Translates an old task name, also as the prefix of a generated task or stored-value key. */
+  /**
+   * Returns the current name for an old task name. Also translates names that start with it:
+   * generated tasks ({@code OLD.ITEM}) and keys of stored values ({@code OLD@KEY}).
+   */
   public String current(String name) {
     if (byOldName.isEmpty() || job.indexOf(name) >= 0) {
       return name;

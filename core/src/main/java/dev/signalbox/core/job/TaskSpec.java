@@ -103,7 +103,8 @@ public record TaskSpec(
   }
 
   public int attemptsMax() {
-    // A second attempt would repeat the statements that the first one committed.
+    // With retryStatement, retries repeat only the failed statement within one attempt. Allow no
+    // second attempt, which would repeat the statements that were already committed.
     return action instanceof Action.Database database && database.sql().retryStatement()
         ? 1
         : retry.count() + 1;
@@ -244,7 +245,8 @@ public record TaskSpec(
   }
 
   /**
-   * Whether this is an expanded loop or nested job. It has no attempts, and ends with its tasks.
+   * Whether this task is the placeholder that remains after a loop or nested job has generated its
+   * tasks. It runs nothing itself, and ends when those tasks have ended.
    */
   public boolean standsForOthers() {
     return fanOut.standsForOthers(name) || (action instanceof Action.NestedJob job && job.begun());
@@ -316,7 +318,8 @@ public record TaskSpec(
   }
 
   /**
-   * The loop over a literal list that this task is an item of, or empty. Such a loop has no task.
+   * The name of the for-each loop over a literal list that generated this task, or empty. The
+   * parser expands such a loop, so the job has no task for the loop itself.
    */
   public String listLoop() {
     return ListLoopCodec.read(this);
@@ -327,7 +330,10 @@ public record TaskSpec(
     return ListLoopCodec.write(this, loop);
   }
 
-  /** The task as this feature level stores it. Below level 5, its name alone implies its loop. */
+  /**
+   * Returns the task without {@link TaskOption#LIST_LOOP} if the feature level is below 5. Those
+   * levels cannot store which loop generated a task, and infer it from the task's name.
+   */
   public TaskSpec storableAt(FeatureLevel level) {
     return level.has(Feature.TYPED_VALUES) ? this : with(TaskOption.LIST_LOOP, List.of());
   }
@@ -338,7 +344,8 @@ public record TaskSpec(
     texts.add(workdir);
     texts.add(files().workspace());
     texts.addAll(files().artifacts());
-    // Keep this order: runs store an error that names the first unresolved reference.
+    // A copy action's texts go last, and those of other actions first. Keep this order: the error
+    // for the first unresolved reference is stored in the run, and must be the same on log replay.
     texts.addAll(action instanceof Action.Copy ? texts.size() : 0, action.texts());
     return texts;
   }

@@ -16,12 +16,15 @@ public final class VariableReferences {
   /** Matches a quoted {@code vars.NAME} in SQL, also after a prefix such as {@code signalbox.}. */
   private static final Pattern IN_SQL = Pattern.compile("['\"`.]vars\\." + NAME + "['\"`]");
 
-  /** How DuckDB, PostgreSQL and MySQL read a variable. */
+  /** Matches the syntax with which SQL for DuckDB, PostgreSQL or MySQL reads {@code vars.NAME}. */
   private static final Pattern READ_IN_SQL =
       Pattern.compile(
           "(?i:getvariable\\s*\\(\\s*'|'signalbox\\.|@['\"`])vars\\." + NAME + "['\"`]");
 
-  /** SQLite reads variables from this table, by any query. */
+  /**
+   * The table through which SQLite programs read variables. Any query may read it, so there is no
+   * fixed syntax to search for.
+   */
   private static final String SQLITE_TABLE = "signalbox_params";
 
   private static final Pattern OF_TEMPLATE = Pattern.compile("(?s)\\{[{%].*?[%}]\\}");

@@ -1,35 +1,67 @@
 package dev.signalbox.core.level;
 
-/** A command, stored field or capability that earlier levels lack, with its first level. */
+/**
+ * A command, stored field or behavior, with the {@link FeatureLevel} that introduced it. A cluster
+ * may use it only from that level on, when all its servers and workers support it.
+ */
 public enum Feature {
-  /** At earlier levels, these references are literal text. */
+  /**
+   * References such as {@code ${vars.NAME}} are substituted. At earlier feature levels, they are
+   * literal text.
+   */
   REFERENCES(FeatureLevel.L2, "references to variables, secrets and task outputs"),
   SILENT_ATTEMPTS(FeatureLevel.L2, "attempts that record whether they wrote output"),
 
-  /** Level 1 supports these options too, but level 2 ignores them. */
+  /**
+   * SQL tasks keep the options {@code parallel} and {@code retry: statement}. Feature level 1 had
+   * them too, but level 2 ignores them, so they require level 3.
+   */
   SQL_OPTIONS(FeatureLevel.L3, "the SQL options \"parallel\" and \"retry: statement\""),
   RECORDED_LEVEL(FeatureLevel.L3, "the feature level in snapshots"),
   WORKER_POLICY(FeatureLevel.L3, "draining"),
   SERVER_ALERTS(FeatureLevel.L3, "alerts for servers"),
-  /** At earlier levels, a token can read another run that reuses its id after a restore. */
+  /**
+   * The token with which a client reads a run includes the run's creation time. Without it, an old
+   * token could read a different run that got the same id after a backup was restored.
+   */
   DATED_TOKENS(FeatureLevel.L3, "tokens with their run's creation time"),
   FILES(FeatureLevel.L3, "artifacts, large assets, and assets in the working directory"),
   MANUAL_RUN_WINDOWS(FeatureLevel.L3, "windows for manual runs of scheduled jobs"),
-  /** At earlier levels, runs scheduled in the last minute of a pause ignore {@code catchup}. */
+  /**
+   * A paused job records when it was resumed, so its {@code catchup} policy applies to all runs
+   * missed during the pause. At earlier feature levels, runs due in the last minute of the pause
+   * bypass that policy.
+   */
   RESUME_TIMES(FeatureLevel.L3, "the time at which a job was resumed"),
   REJECTED_ALERTS(FeatureLevel.L3, "alerts that a receiver has rejected"),
   AUTH(FeatureLevel.L3, "authentication and security settings"),
   JOB_RESULTS(FeatureLevel.L3, "the last success of each job"),
-  /** Scheduling commands list only the workers to skip, and leases are renewed less often. */
+  /**
+   * Reduces the overhead of many workers: commands that assign tasks list the workers to skip
+   * instead of those to use, and workers renew their leases less often.
+   */
   LARGE_CLUSTERS(FeatureLevel.L3, "placement and lease renewal for many workers"),
 
-  /** At earlier levels, a resent command may be applied twice. */
+  /**
+   * The state machine recognizes a command that a follower resends to the leader. At earlier
+   * feature levels, a resent command may be applied twice.
+   */
   FORWARDED_COMMANDS(FeatureLevel.L4, "forwarded commands that take effect once"),
-  /** At earlier levels, a retry contains only the rerun tasks, copied from the earlier run. */
+  /**
+   * A retry submits the whole job, with the earlier task results to reuse. At earlier feature
+   * levels, it contains only the tasks that run again, copied from the earlier run.
+   */
   REUSED_RESULTS(FeatureLevel.L4, "retries with the current version, and runs of single tasks"),
-  /** At earlier levels, {@code after} compares scheduled times, and waits for replaced runs. */
+  /**
+   * A job that depends on another job (the job file key {@code after}) waits for the upstream runs
+   * by their data windows. Earlier feature levels compare scheduled times instead, and keep waiting
+   * for an upstream run that was cancelled in favor of a newer one.
+   */
   WINDOW_DEPENDENCIES(FeatureLevel.L4, "dependencies between jobs by their windows"),
-  /** At earlier levels, alerts track one failure status for all runs of a job, even backfills. */
+  /**
+   * Failure and recovery alerts are tracked separately for each concurrency key and backfill of a
+   * job. At earlier feature levels, all runs of a job share one failure status.
+   */
   KEYED_FAILURES(FeatureLevel.L4, "alerts for each concurrency key and backfill"),
   BACKFILL_PARAMS(FeatureLevel.L4, "parameters for backfills"),
   EXPRESSIONS(FeatureLevel.L4, "typed parameters, and references with fields, defaults or filters"),
@@ -60,24 +92,31 @@ public enum Feature {
   CA_ROTATION(FeatureLevel.L4, "renewing or replacing the CA"),
   NARROW_ROLES(FeatureLevel.L4, "the roles for backups and metrics"),
   /**
-   * At earlier levels, a run cannot replace another one when the quota is full, and a webhook with
-   * an identical body counts as a duplicate for a day.
+   * A new run that cancels and replaces an older one is accepted even if the quota of live runs is
+   * full. A webhook request with an identical body is a duplicate only while the first one's run is
+   * live. Earlier feature levels reject such a run, and ignore such a request for a day.
    */
   RUN_ADMISSION(FeatureLevel.L5, "replacing runs at a quota, and webhooks with equal bodies"),
   /**
-   * At earlier levels, only conditions use declared types, conditions read the initial instead of
-   * the stored task values, and run times keep their offset across daylight saving changes.
+   * Declared parameter types apply in all references, conditions read the values that a task has
+   * stored between runs, and arithmetic on a run's times follows daylight saving. At earlier
+   * feature levels, only conditions use declared types, conditions read the task's initial values,
+   * and times keep their UTC offset.
    */
   TYPED_VALUES(FeatureLevel.L5, "declared types in all references, and time zones of run times"),
   /**
-   * At earlier levels, retries and backfills read a task's latest stored values, a repetition sees
-   * the outputs of failed attempts, and a rejected approval in a nested job does not always stop
-   * later tasks.
+   * Retries and backfills use their own copy of the values that a task stores between runs, such as
+   * a watermark. At earlier feature levels, they read the latest values. Those levels also show a
+   * repeating task the outputs of its failed attempts, and do not always stop later tasks when an
+   * approval in a nested job is rejected.
    */
   RECOVERY(FeatureLevel.L5, "retries that restore task state, and runs from an earlier run"),
   STATE_KEYS(FeatureLevel.L5, "state-key"),
   RENAMES(FeatureLevel.L5, "renamed-from"),
-  /** At earlier levels, each kind of wait has its own rule for when inputs are ready. */
+  /**
+   * Dataset triggers, scheduled runs, backfills and {@code wait-for} tasks share one rule for when
+   * their input data is ready. At earlier feature levels, each has its own.
+   */
   READINESS(FeatureLevel.L5, "releasing waits, and backfills that wait for their inputs"),
   CHECKS(FeatureLevel.L5, "checks and descriptions of datasets"),
   TASK_EVENTS(FeatureLevel.L5, "events that tasks send"),
@@ -92,13 +131,20 @@ public enum Feature {
   AIRFLOW_SCHEDULES(FeatureLevel.L5, "backfill-start, and dst: airflow"),
   RESOURCES(FeatureLevel.L5, "resources, their quotas and their usage"),
   POD_TEMPLATES(FeatureLevel.L5, "named pod templates"),
-  /** At earlier levels, most kinds of state have a fixed limit that all namespaces share. */
+  /**
+   * Each namespace has a memory budget for its part of the replicated state. At earlier feature
+   * levels, most kinds of state have a fixed limit that all namespaces share.
+   */
   STATE_BUDGET(FeatureLevel.L5, "the state budget, and clearing the state of a whole job"),
   IDENTITY(FeatureLevel.L5, "identity tokens for tasks"),
   SECRET_STORES(FeatureLevel.L5, "secrets from external stores"),
   SETTINGS_VERSIONS(FeatureLevel.L5, "commands that depend on the security settings"),
 
-  /** At earlier levels, an upgrade changes the behavior of existing jobs, runs and backfills. */
+  /**
+   * A job can keep the behavior of release 0.4, and an upgrade from that release selects it for
+   * existing jobs, runs and backfills. At earlier feature levels, an upgrade changes their
+   * behavior.
+   */
   JOB_RULES(FeatureLevel.L6, "the job key \"rules\""),
   TASK_TYPES(FeatureLevel.L6, "the task types of extensions");
 

@@ -30,7 +30,10 @@ public sealed interface ClusterCommand extends Command {
     }
   }
 
-  /** Raises the feature level, from the next command on. All servers and workers support it. */
+  /**
+   * Raises the feature level, from the next command on. Propose it only when all servers and
+   * workers support the new level.
+   */
   record RaiseLevel(FeatureLevel level) implements ClusterCommand {
     private static final int TAG = 33;
 
@@ -40,7 +43,10 @@ public sealed interface ClusterCommand extends Command {
     }
   }
 
-  /** Null if the tag belongs to another command. */
+  /**
+   * Decodes the command that the type tag identifies. Returns null if this type does not declare
+   * that tag.
+   */
   static @Nullable Command read(int tag, ByteReader in) {
     return switch (tag) {
       case PassTime.TAG -> new PassTime();

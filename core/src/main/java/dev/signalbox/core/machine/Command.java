@@ -53,8 +53,9 @@ public interface Command {
   }
 
   /**
-   * A command that was authorized with settings that may have been out of date. It is rejected with
-   * {@code AUTH_CHANGED} unless they are the current ones.
+   * Wraps a command that a server authorized with its own, possibly stale, copy of the security
+   * settings. The command is rejected with {@code AUTH_CHANGED} unless {@code version} is the
+   * current version of those settings.
    */
   record IfSettings(long version, Command command) implements Command {
     public static final int TAG = 57;

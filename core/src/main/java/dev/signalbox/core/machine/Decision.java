@@ -56,7 +56,11 @@ public sealed interface Decision {
     UNKNOWN_TASK,
     /** The task is running or has ended, so a user can no longer set its outcome. */
     TASK_BEGUN,
-    /** A user cannot set a task's outcome yet: the run is queued, and needs different workers. */
+    /**
+     * A user cannot set a task's outcome yet, because the run is still queued and its tasks need
+     * different worker labels or resources. The worker chosen for the run's first task might not
+     * suit the task that would start instead.
+     */
     RUN_QUEUED,
     /** The secret, variable or data source does not exist. */
     UNKNOWN_VALUE,
@@ -77,7 +81,9 @@ public sealed interface Decision {
     TOO_MANY_AUTH_RECORDS,
     /** A late copy of a forwarded command, which its sender no longer waits for. */
     ABANDONED,
-    /** The detail is the whole message, with its error code. */
+    /**
+     * Any other rejection. {@link Rejected#detail} has the whole message, including its error code.
+     */
     CODED
   }
 }

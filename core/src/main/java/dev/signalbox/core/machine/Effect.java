@@ -28,7 +28,8 @@ public sealed interface Effect {
       case RunEvent.AttemptStopRequested e -> Optional.of(stop(after, e.task()));
       case RunEvent.AttemptEnded e -> {
         Attempt attempt = after.task(e.task()).last().orElseThrow();
-        // Forgetting an attempt deletes its pod, which the next attempt must be able to adopt.
+        // ForgetAttempt makes the worker delete the attempt's Kubernetes pod, so do not send it if
+        // the task's next attempt takes over that pod.
         yield Adoption.isHandedOver(attempt)
             ? Optional.empty()
             : Optional.of(new ForgetAttempt(after.key(e.task(), attempt), attempt.worker()));

@@ -21,7 +21,9 @@ import java.util.List;
  * @param raises oldest first
  */
 public record LevelHistory(FeatureLevel first, List<Raise> raises) {
-  /** The level applies to this run and all later ones. */
+  /**
+   * An upgrade to {@code level}, which applies to the run numbered {@code firstRun} and later runs.
+   */
   public record Raise(FeatureLevel level, long firstRun) {}
 
   public LevelHistory {
@@ -47,21 +49,27 @@ public record LevelHistory(FeatureLevel first, List<Raise> raises) {
   }
 
   /**
-   * Whether the cluster has worked below level 5. A new cluster's log starts at level 2, and is
-   * raised before the first run.
+   * Whether the cluster was in use below feature level 5. The initial level does not show this,
+   * because even a new cluster's log starts at level 2 and is raised before the first run.
    */
   public boolean predatesLevel5() {
     return of(new RunId(1)).isBelow(FeatureLevel.L5)
         || raises.stream().anyMatch(raise -> raise.level().isBelow(FeatureLevel.L5));
   }
 
-  /** The rules that a task follows in this cluster. */
+  /**
+   * The release whose behavior the task gets: 0.4 below feature level 5, and otherwise its job's
+   * choice. Without a choice, it is UNKNOWN if the cluster was upgraded from below level 5.
+   */
   public JobRules rulesOf(TaskSpec task) {
     JobRules own = active().isBelow(FeatureLevel.L5) ? JobRules.V0_4 : JobRules.of(task);
     return own == JobRules.UNSET && predatesLevel5() ? JobRules.UNKNOWN : own;
   }
 
-  /** A run from the history, with the rules under which it ran. */
+  /**
+   * Marks a finished run that was submitted below feature level 5 as following the rules of release
+   * 0.4, under which it ran. Other runs are returned unchanged.
+   */
   public Run withRules(Run finished) {
     return active().has(Feature.JOB_RULES) && of(finished.id()).isBelow(FeatureLevel.L5)
         ? finished.predatingLevel5()

@@ -10,7 +10,8 @@ import java.util.NavigableMap;
 import java.util.Optional;
 
 /**
- * What every feature can read. A feature extends this with the parts of the state that it needs.
+ * The part of the replicated state that every package of the state machine can read. Each package
+ * extends this interface with the further parts that it needs.
  */
 public interface StateView {
   /** Submissions are rejected once this many runs are live. */
@@ -22,7 +23,7 @@ public interface StateView {
   /** The active feature level's behavior. Use this instead of checking the level. */
   RuleSet rules();
 
-  /** The time of the last entry. It never goes back, like the monotonic clocks of leaders. */
+  /** The timestamp of the last applied log entry. Unlike {@link #clockMs}, it never decreases. */
   long timeMs();
 
   /**

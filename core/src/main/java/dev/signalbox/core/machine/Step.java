@@ -21,7 +21,7 @@ public interface Step<S extends StateView> {
 
   void emit(Event event);
 
-  /** Returns the run after the event. */
+  /** Applies an event to its run, and returns the updated run. */
   Run emit(RunEvent event);
 
   /** Sends a worker an instruction, in addition to those derived from events. */
@@ -44,7 +44,10 @@ public interface Step<S extends StateView> {
   /** Schedules a check of a task's dataset wait for the end of this command. */
   void checkWait(TaskRef task);
 
-  /** Notes that a newer run replaces this one, so that other jobs do not wait for its retry. */
+  /**
+   * Records that the run is cancelled in favor of a newer run of its job. Dependent jobs then stop
+   * waiting for it, instead of waiting for it to be retried.
+   */
   void replaced(RunId run);
 
   Decision accepted();

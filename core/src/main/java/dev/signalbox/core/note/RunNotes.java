@@ -20,8 +20,8 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Stream;
 
 /**
- * The notes of live and finished runs. They are in the state because the history never changes a
- * run. Any thread may read them.
+ * Users' notes on live and finished runs. Notes are kept in the replicated state, not with their
+ * runs, because an archived run is immutable. Any thread may read them.
  */
 public final class RunNotes {
   private static final int PER_RUN_MAX = 50;
@@ -49,7 +49,7 @@ public final class RunNotes {
     return byRun.values().stream().flatMap(List::stream);
   }
 
-  /** A repeated addition or deletion changes nothing. */
+  /** Adds the note, or deletes it if its text is empty. Repeating either changes nothing. */
   public Decision decide(Step<? extends StateView> step, RunNote note) {
     boolean adds = !note.text().isEmpty();
     if (adds == find(note.run(), note.id()).isPresent()) {

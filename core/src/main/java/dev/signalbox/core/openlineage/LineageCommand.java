@@ -18,7 +18,10 @@ public sealed interface LineageCommand extends Command {
     }
   }
 
-  /** Acknowledges the events before {@code next}. If {@code dropped}, the last was not sent. */
+  /**
+   * Removes the events numbered below {@code next} from the outbox. {@code dropped} means that the
+   * last of them was discarded instead of delivered.
+   */
   record LineageSent(long next, boolean dropped) implements LineageCommand {
     private static final int TAG = 48;
 
@@ -28,7 +31,10 @@ public sealed interface LineageCommand extends Command {
     }
   }
 
-  /** Null if the tag belongs to another command. */
+  /**
+   * Decodes the command that the type tag identifies. Returns null if this type does not declare
+   * that tag.
+   */
   static @Nullable Command read(int tag, ByteReader in) {
     return switch (tag) {
       case EnableLineage.TAG -> new EnableLineage(in.bool());

@@ -76,7 +76,10 @@ public final class LineageDecisions {
     }
   }
 
-  /** Records the datasets that the run has updated without reporting them, by their full names. */
+  /**
+   * Records datasets, by full name, as outputs for the run's OpenLineage end event. These are
+   * updates that no attempt reported itself, such as those declared in the job file.
+   */
   public static void updated(Step<? extends LineageView> step, Run run, List<String> datasets) {
     if (!datasets.isEmpty()
         && step.state().readinessRules().reportsUpdates()

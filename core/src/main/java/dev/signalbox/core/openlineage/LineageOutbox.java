@@ -14,7 +14,8 @@ import java.util.TreeMap;
  */
 public final class LineageOutbox {
   /**
-   * Above this size, new runs are not tracked. End events of tracked runs may use twice as much.
+   * The outbox size above which new runs get no events. Runs that already have a START event can
+   * add their end event until the outbox is twice this size.
    */
   public static final long BYTES_MAX = 16L * 1024 * 1024;
 
@@ -81,7 +82,8 @@ public final class LineageOutbox {
   }
 
   /**
-   * Keeps one name more than an event may list, so that the sender can tell that some are omitted.
+   * Truncates the dataset lists to one name more than an event may list. The extra name shows the
+   * code that sends the event that the list is incomplete.
    */
   public static DatasetUse bounded(DatasetUse use) {
     return new DatasetUse(

@@ -16,7 +16,8 @@ public sealed interface OutboxChange {
   record Overflowed(RunId run, int events, long timeMs) implements OutboxChange {}
 
   /**
-   * The events before {@code next} are done. If {@code dropped}, the last one was not delivered.
+   * The events numbered below {@code next} have left the outbox. {@code dropped} means that the
+   * last of them was discarded instead of delivered.
    */
   record Sent(long next, boolean dropped, long timeMs) implements OutboxChange {}
 }

@@ -8,11 +8,14 @@ import java.util.List;
 
 /** A machine feature that a namespace policy requires. Workers check it and report the result. */
 public record Capability(Kind kind, String name) implements Comparable<Capability> {
-  /** Ordinals are stored, and names are sent to workers. */
+  /**
+   * The kinds of capability. Do not reorder or rename them: ordinals are stored on disk, and names
+   * are sent to workers.
+   */
   public enum Kind {
     /** The worker can start processes as this OS user. */
     USER,
-    /** This OS user can start the SQL program. */
+    /** The worker can start the process that executes SQL tasks as this OS user. */
     SQL_USER,
     /** The worker knows the ids of this OS user, which is all that a container needs. */
     ACCOUNT,
@@ -20,7 +23,10 @@ public record Capability(Kind kind, String name) implements Comparable<Capabilit
     ENGINE
   }
 
-  /** The required capabilities. None for a forbidden engine: any worker can fail such a task. */
+  /**
+   * The capabilities that a worker needs to run a task on this engine under the policy. Empty if
+   * the policy forbids the engine, so that any worker can take the task and report that error.
+   */
   public static List<Capability> needed(NamespacePolicy policy, String engine) {
     if (engine.isEmpty() || !PolicyCheck.allows(policy.engines(), engine)) {
       return List.of();

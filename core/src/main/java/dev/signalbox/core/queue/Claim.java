@@ -52,8 +52,9 @@ public record Claim(Kind kind, String name, int weight, int slots) implements Co
     if (!spec.get(TaskOption.STATE).isEmpty()) {
       claims.add(onState(StateKey.of(run, task)));
     }
-    // A queued run is always below its parallelism limit. Omitting that per-run limit lets all
-    // queued runs share a ready queue.
+    // Add the limits on parallel tasks of the run and of each enclosing nested job. Skip them for a
+    // queued run: it cannot have reached them, and a limit specific to one run would put each
+    // queued run in a ready queue of its own.
     for (int at = task;
         at >= 0 && run.state() != RunState.QUEUED;
         at = run.spec().indexOf(run.taskSpec(at).parent())) {

@@ -58,12 +58,18 @@ public final class Namespaces {
     return ahead(SLOTS, namespace);
   }
 
-  /** The namespace's weighted usage of the worker's resources. The lowest goes first. */
+  /**
+   * The namespace's fair-share usage of the worker's resources, scaled by its weight. The namespace
+   * with the lowest usage gets the worker first.
+   */
   long aheadAt(WorkerId worker, String namespace) {
     return ahead(keyOf(worker), namespace);
   }
 
-  /** A key that cannot collide with a queue name, because those contain no spaces. */
+  /**
+   * The key of a worker's fair-share usage in a map that is otherwise keyed by queue name. The
+   * space prevents collisions, because queue names have none.
+   */
   private static String keyOf(WorkerId worker) {
     return "worker " + worker.value();
   }

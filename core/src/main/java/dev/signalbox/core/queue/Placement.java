@@ -158,8 +158,8 @@ public final class Placement {
   }
 
   /**
-   * Only the first task of a pool may take its slots, so that light tasks cannot starve a heavy
-   * one.
+   * Filters the candidates so that only the first in line for each pool may take its slots.
+   * Otherwise tasks that need few slots could starve one that needs many.
    */
   private static List<Candidate> withinPools(ReadyQueues readyQueues, List<Candidate> heads) {
     if (readyQueues.pools().sizes().isEmpty()) {
@@ -186,7 +186,10 @@ public final class Placement {
     return allowed;
   }
 
-  /** The next task that takes no slot. */
+  /**
+   * Chooses the next task that needs no worker slot, such as a timer or an approval, and its
+   * worker.
+   */
   private static Optional<Choice> waits(ReadyQueues readyQueues, Workers able) {
     Choice next = null;
     for (Demand demand : readyQueues.demands()) {

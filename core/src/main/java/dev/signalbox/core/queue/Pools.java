@@ -30,7 +30,7 @@ public final class Pools {
     return Collections.unmodifiableSortedMap(sizes);
   }
 
-  /** A negative size deletes the pool. */
+  /** Sets the number of slots of a pool, or deletes the pool if {@code slots} is negative. */
   public void configure(String name, int slots) {
     Integer before = slots < 0 ? sizes.remove(name) : sizes.put(name, slots);
     int added = (slots < 0 ? 0 : 1) - (before == null ? 0 : 1);

@@ -67,7 +67,10 @@ public sealed interface QueueCommand extends Command {
     }
   }
 
-  /** A server has been removed from the cluster, so its heap no longer limits the state. */
+  /**
+   * Discards the heap size that a removed server had reported. The smallest heap of any server
+   * limits the size of the replicated state.
+   */
   record ForgetServer(WorkerId server) implements QueueCommand {
     private static final int TAG = 56;
 
@@ -178,7 +181,10 @@ public sealed interface QueueCommand extends Command {
     }
   }
 
-  /** Null if the tag belongs to another command. */
+  /**
+   * Decodes the command that the type tag identifies. Returns null if this type does not declare
+   * that tag.
+   */
   static @Nullable Command read(int tag, ByteReader in) {
     return switch (tag) {
       case RegisterWorker.TAG ->

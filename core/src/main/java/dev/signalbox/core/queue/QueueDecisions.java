@@ -163,8 +163,8 @@ public final class QueueDecisions {
   }
 
   static Decision forget(Step<? extends QueueView> step, WorkerId server) {
-    // Keep the server's heap size while its worker is registered, because the size is only reported
-    // on registration.
+    // Discard the removed server's recorded heap size only if its worker is no longer registered.
+    // The size is reported only on registration, so a registered worker would not report it again.
     if (step.state().worker(server).isEmpty()) {
       step.emit(new QueueEvent.ServerForgotten(server.value()));
     }

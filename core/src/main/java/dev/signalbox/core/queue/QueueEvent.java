@@ -20,13 +20,16 @@ public sealed interface QueueEvent extends Event {
 
   record OutputExpired(StoredOutput.Expiry expiry) implements QueueEvent {}
 
-  /** Concurrency 0 removes the queue after its last run. */
+  /**
+   * A queue was created or changed. Concurrency 0 removes it after its last run. {@code own} means
+   * that a user set it, which overrides the configuration file.
+   */
   record QueueConfigured(String name, int concurrency, boolean own) implements QueueEvent {}
 
   record EnginesConfigured(DefaultEngines engines) implements QueueEvent {}
 
   record NamespaceWeighed(String name, int weight) implements QueueEvent {}
 
-  /** A negative size deletes the pool. */
+  /** A pool was created or resized, or deleted if {@code slots} is negative. */
   record PoolConfigured(String name, int slots) implements QueueEvent {}
 }

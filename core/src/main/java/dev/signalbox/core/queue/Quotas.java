@@ -40,7 +40,7 @@ public final class Quotas {
     access = limits.enforcesQuotas() ? new WorkerAccess(auth) : WorkerAccess.OPEN;
   }
 
-  /** May be called by any thread. */
+  /** The rules for which workers each namespace may use. May be called by any thread. */
   public WorkerAccess access() {
     return access;
   }
@@ -81,7 +81,10 @@ public final class Quotas {
         .or(() -> lacksForReplacement(job));
   }
 
-  /** Like {@link #lacksForRun}, for a run that replaces a live run. */
+  /**
+   * Like {@link #lacksForRun}, but ignores the limit on live runs, because the new run cancels an
+   * existing one and takes its place.
+   */
   public Optional<String> lacksForReplacement(String job) {
     String namespace = FullName.namespace(job);
     return storage(usage(namespace))
@@ -185,7 +188,10 @@ public final class Quotas {
                 + ")");
   }
 
-  /** A task of a nested job counts for both namespaces, so neither limit can be evaded. */
+  /**
+   * Adds ({@code sign} 1) or removes (-1) a task's quota usage. A task of a job nested from another
+   * namespace counts for both that namespace and the run's, so neither quota can be evaded.
+   */
   void countTask(Run run, Requirements asked, int sign) {
     if (asked.slot()) {
       for (String payer : payers(namespaceOf(run), asked)) {

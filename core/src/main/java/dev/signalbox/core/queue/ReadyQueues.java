@@ -60,7 +60,10 @@ public final class ReadyQueues {
 
   private final Function<Submission, RunLimits> limits;
 
-  /** The limits of a run must not change between its {@code enlist} and its {@code delist}. */
+  /**
+   * Creates an empty index. {@code limits} looks up a run's concurrency limit. Its result must not
+   * change while the run is indexed, from {@code enlist} to {@code delist}.
+   */
   public ReadyQueues(Function<Submission, RunLimits> limits, StateBudget budget) {
     pools = new Pools(budget);
     quotas = new Quotas(budget);
@@ -86,7 +89,10 @@ public final class ReadyQueues {
     return namespaces().all().stream().map(NamespaceLoad::counts).toList();
   }
 
-  /** Thread-safe, but only the state machine's thread may read more than the concurrency. */
+  /**
+   * Looks up a queue. Any thread may call this and read the queue's concurrency, but only the state
+   * machine's thread may read its other mutable fields.
+   */
   public Optional<RunQueue> queue(String name) {
     return Optional.ofNullable(queues.get(name));
   }
@@ -136,7 +142,7 @@ public final class ReadyQueues {
     return Optional.ofNullable(workers.get(id.value()));
   }
 
-  /** May be read by any thread. */
+  /** The drained workers and the maximum lease duration. May be read by any thread. */
   public WorkerPolicy policy() {
     return policy;
   }
@@ -302,7 +308,10 @@ public final class ReadyQueues {
     }
   }
 
-  /** Changes the group, and re-indexes the queued runs that it allows to start next. */
+  /**
+   * Applies a change to a group of runs that share a concurrency limit. The change may alter which
+   * of them can start next, so those are removed from the ready queues and added again.
+   */
   private void change(RunGroup group, Runnable change) {
     group.next().forEach(this::withdraw);
     change.run();

@@ -42,7 +42,10 @@ final class Reservations {
    * @param target the worker that it reserves; null while its quota or pool has no room
    */
   private record Waiter(Head head, List<WorkerSlots> fitting, @Nullable WorkerSlots target) {
-    /** Whether only running attempts delay this task, so that waiting for it cannot deadlock. */
+    /**
+     * Whether this task lacks resources that running attempts will release, as opposed to yielding
+     * to another task's reservation. Later tasks can then wait behind it without deadlock.
+     */
     boolean waitsForAttempts() {
       return fitting.isEmpty() || target == null;
     }
@@ -68,7 +71,10 @@ final class Reservations {
     }
   }
 
-  /** A task reserves nothing if it could not start even with its resources. */
+  /**
+   * Reserves resources for the task, and returns whether it did. It does not if the task could not
+   * start even with free resources, for example because its queue is full.
+   */
   private boolean add(Head head) {
     Quotas quotas = readyQueues.quotas();
     Requirements asked = head.asked();

@@ -30,7 +30,8 @@ final class Shares {
   void taken(String namespace, int weight) {
     long by = ahead(namespace);
     if (by > 0) {
-      // Subtract the winner's usage from all. Namespaces with less were idle, and get no credit.
+      // Rebase all usage so that this namespace is at 0. Any namespace with less usage was idle, so
+      // clamp it to 0 instead of letting it build up credit.
       ahead.replaceAll((name, far) -> far - by);
       ahead.values().removeIf(far -> far <= 0);
     }

@@ -48,7 +48,7 @@ public record Shortages(ReadyQueues readyQueues) {
   }
 
   private static Optional<String> first(Run run, IntFunction<Optional<String>> problem) {
-    // Thousands of tasks can have the same requirements.
+    // Check each distinct set of requirements once, because thousands of tasks can share one.
     Set<Requirements> seen = new TreeSet<>();
     for (int task = 0; task < run.tasks().size(); task++) {
       if (run.task(task).state() == TaskState.READY && seen.add(Requirements.of(run, task))) {

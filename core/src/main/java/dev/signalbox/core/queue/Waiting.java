@@ -38,7 +38,8 @@ record Waiting(QueuePosition place, Demand.QueueKey queueKey, Map<Requirements, 
   }
 
   /**
-   * Whether the task can start the run. Must ignore task states, which change while it is queued.
+   * Whether the task could be the first of this queued run to start. Task states are ignored: they
+   * can change while the run is queued, but the run's entries in the ready queues must not.
    */
   private static boolean mayComeFirst(Run run, int task) {
     return run.submission().origin().reuse() == null

@@ -53,7 +53,10 @@ public final class Reasons {
     this.shortages = new Shortages(state.readyQueues());
   }
 
-  /** The reasons name runs of other jobs only if those jobs are visible. */
+  /**
+   * Explains what the run and its tasks wait for. The texts name another job's runs only if {@code
+   * visible} accepts that job's name.
+   */
   public static List<Reason> of(State state, Run run, Predicate<String> visible) {
     Reasons reasons = new Reasons(state, run, visible);
     if (run.stop().requested()) {

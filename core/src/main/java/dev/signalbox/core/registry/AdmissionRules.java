@@ -10,19 +10,28 @@ public class AdmissionRules {
     return submission;
   }
 
-  /** The runs of a registered job obey its current limit, whichever version they have. */
+  /**
+   * The concurrency limit for the run. A run of a registered job gets the job's current limit, even
+   * if it runs an older version.
+   */
   public RunLimits limitsOf(Submission run, JobRegistry jobs) {
     return run.origin().version() > 0
         ? jobs.get(run.spec().name()).map(RegisteredJob::limits).orElse(run.spec().limits())
         : run.spec().limits();
   }
 
-  /** Whether a run may replace another one although the quota of live runs is full. */
+  /**
+   * Whether a run that cancels an older run and takes its place is accepted even if the namespace's
+   * quota of live runs is full.
+   */
   public boolean replacesAtQuota() {
     return true;
   }
 
-  /** Whether downstream jobs stop waiting for a scheduled run that a newer one has replaced. */
+  /**
+   * Whether downstream jobs stop waiting for a scheduled run that was cancelled in favor of a newer
+   * run of its job.
+   */
   public boolean skipsReplacedTicks() {
     return true;
   }
@@ -37,7 +46,10 @@ public class AdmissionRules {
     return true;
   }
 
-  /** Whether a rollback of a synced job keeps its git source. */
+  /**
+   * Whether a job that is deployed from git stays linked to its repository when a user rolls it
+   * back to an earlier version.
+   */
   public boolean syncsRollbacks() {
     return true;
   }

@@ -17,7 +17,9 @@ import java.util.stream.Stream;
  *     time
  */
 public record DatasetEdge(String job, String task, String dataset, Kind kind, boolean declared) {
-  /** Named after the keys of a job file. */
+  /**
+   * How the job uses the dataset. Each constant is named after the job file key that declares it.
+   */
   public enum Kind {
     PRODUCES,
     READS,

@@ -17,7 +17,10 @@ import java.util.stream.Stream;
 public final class DatasetGraph {
   public static final DatasetGraph NONE = new DatasetGraph(ByName.empty(), ByName.empty());
 
-  /** Distinguishes a dataset from a job of the same name, also in messages. */
+  /**
+   * The prefix of a dataset's name in graphs and messages that also contain job names, because a
+   * job and a dataset can have the same name.
+   */
   public static final String DATASET = "dataset ";
 
   private static final Comparator<DatasetEdge> BY_JOB = Comparator.comparing(DatasetEdge::job);
@@ -33,7 +36,7 @@ public final class DatasetGraph {
     return Objects.requireNonNullElse(byJob.get(job), List.of());
   }
 
-  /** Sorted by job. */
+  /** The edges between this dataset and the jobs that use it, sorted by job name. */
   public List<DatasetEdge> ofDataset(String dataset) {
     return Objects.requireNonNullElse(byDataset.get(dataset), List.of());
   }

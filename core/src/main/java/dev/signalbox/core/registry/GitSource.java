@@ -54,7 +54,10 @@ public record GitSource(
     return new GitSource(sync, commit, run, fence, author, subject, from.url(), from.ref());
   }
 
-  /** Whether the version came from the same sync, repository and ref as this source. */
+  /**
+   * Whether a job version with that source was deployed by the same git sync job, from the same
+   * repository and ref, as this source.
+   */
   public boolean hasDeployed(GitSource version) {
     return sync.equals(version.sync)
         && repository.equals(version.repository)
@@ -62,8 +65,9 @@ public record GitSource(
   }
 
   /**
-   * The source of a directly applied definition. A rollback to an earlier version gets that
-   * version's commit, and the job stays managed by its sync.
+   * The git source to record for a definition that a user applies directly. If the definition
+   * equals an earlier version, it is a rollback: it gets that version's commit, and the job stays
+   * managed by its git sync.
    */
   static GitSource ofRollback(JobRegistry jobs, RegisteredJob job, JobDefinition definition) {
     for (JobVersion version : job.versions().reversed()) {

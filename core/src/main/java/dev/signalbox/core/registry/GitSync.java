@@ -67,7 +67,10 @@ public record GitSync(String url, String ref, String path) {
     return url.startsWith("ssh://") || SCP.matcher(url).matches();
   }
 
-  /** The scheme, host and port that may get a token; empty if it would travel unencrypted. */
+  /**
+   * The repository's scheme, host and port, to which the git access token may be sent. Empty unless
+   * the URL uses HTTPS or loopback HTTP, so that the token never crosses a network unencrypted.
+   */
   public Optional<String> tokenOrigin() {
     Matcher parts = URL.matcher(url);
     boolean safe =
@@ -88,7 +91,7 @@ public record GitSync(String url, String ref, String path) {
    */
   public Optional<String> problem() {
     if (!isLocal() && !URL.matcher(url).matches() && !SCP.matcher(url).matches()) {
-      // The URL is not repeated, because it may contain a password.
+      // The error message omits the URL, because it may contain a password.
       return Optional.of(
           "the repository must be an https, http, ssh or git URL, USER@HOST:PATH, or an absolute path. It must not contain credentials: use --token-secret and --username");
     }

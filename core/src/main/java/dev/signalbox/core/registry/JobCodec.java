@@ -58,7 +58,10 @@ public final class JobCodec {
 
   private JobCodec() {}
 
-  /** The part that a definition and a registered job encode alike. */
+  /**
+   * The fields that {@link JobDefinition} and {@link RegisteredJob} have in common, and encode in
+   * the same way.
+   */
   private record Settings(Schedule schedule, JobAlerts alerts, JobMetadata metadata) {
     void write(ByteWriter out) {
       TaggedFields fields = new TaggedFields();

@@ -86,14 +86,20 @@ public final class JobRegistry implements JobLookup {
     return Optional.ofNullable(byName.get(name));
   }
 
-  /** The name under which a job is known now. A former name can be given to a new job. */
+  /**
+   * Resolves a renamed job's former name to its current one. If a job is registered under the given
+   * name, that job wins, because former names can be reused.
+   */
   public String currentName(String name) {
     return marked.renamed().isEmpty() || byName.get(name) != null
         ? name
         : marked.renamed().getOrDefault(name, name);
   }
 
-  /** The job's name, and the former ones whose runs belong to it. */
+  /**
+   * The names under which the job's runs are recorded: its current name, and its former names that
+   * no other job has taken since.
+   */
   public List<String> namesOf(String job) {
     List<String> former = get(job).map(each -> each.metadata().formerNames()).orElse(List.of());
     return Stream.concat(
@@ -132,7 +138,7 @@ public final class JobRegistry implements JobLookup {
     return marked.datasets();
   }
 
-  /** The jobs whose tasks run others. */
+  /** The jobs that have a task which calls another job. */
   public Set<String> callers() {
     return Collections.unmodifiableSet(marked.runs().keySet());
   }
@@ -226,7 +232,8 @@ public final class JobRegistry implements JobLookup {
             node.startsWith(prefix)
                 ? prefix + shown.apply(node.substring(prefix.length()))
                 : shown.apply(node);
-    // A job may both wait for another job and nest it, so the two relations are checked apart.
+    // Search for cycles separately along "waits for" and "is called by" edges. A job may both wait
+    // for another job and call it, which would look like a cycle in a combined graph.
     return datasets()
         .cycle(marked.needs())
         .or(() -> datasets().cycle(callers))
@@ -280,8 +287,9 @@ public final class JobRegistry implements JobLookup {
   }
 
   /**
-   * Applies a definition. A namespace that uses little memory keeps its older versions even if the
-   * shared limit is exceeded.
+   * Returns the registered job with the definition as its new version. Old versions are trimmed
+   * once those of all jobs exceed {@link #OLDER_BYTES_MAX}, unless the job's namespace uses little
+   * memory ({@code ownBytes}).
    */
   RegisteredJob changed(
       JobDefinition definition, String author, long nowMs, GitSource source, long ownBytes) {
@@ -374,7 +382,10 @@ public final class JobRegistry implements JobLookup {
     return renamed;
   }
 
-  /** Chooses between two jobs with the same former name, regardless of the order of changes. */
+  /**
+   * Chooses which of two jobs a shared former name resolves to. Alphabetical order makes the result
+   * independent of the order in which the jobs were renamed.
+   */
   private static String first(String one, String other) {
     return one.compareTo(other) <= 0 ? one : other;
   }
@@ -415,7 +426,7 @@ public final class JobRegistry implements JobLookup {
         .map(job -> new Called(job.spec(), job.latest().number(), !job.schedule().isNone()));
   }
 
-  /** Records the commit of the run's version, if it has one. */
+  /** Adds the git commit to the submission, if its job version was deployed from git. */
   public Submission withCommit(Submission run) {
     return run.origin().version() == 0
         ? run

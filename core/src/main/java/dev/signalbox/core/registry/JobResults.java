@@ -8,8 +8,9 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
- * The last success of each registered job. It is replicated state, because the history deletes runs
- * and differs between servers. No decision depends on it. Any thread may read it.
+ * The last success of each registered job. It is replicated instead of derived from the run
+ * history, because the history drops old runs and differs between servers. No state machine
+ * decision depends on it. Any thread may read it.
  */
 public final class JobResults {
   private final ConcurrentSkipListMap<String, JobResult> byJob = new ConcurrentSkipListMap<>();

@@ -71,7 +71,8 @@ public record OnEvent(String event, String condition, @Nullable Webhook webhook)
         .forEach(
             (name, text) ->
                 values.putText(name, EarlyVariables.replace(text, namespace, variables)));
-    // A sender must not be able to set a variable.
+    // Drop event fields with a dot in their name, so that the event's sender cannot override a
+    // namespace variable with a field named "vars.NAME".
     values.putAll("", fields.filter(name -> !name.contains(".")));
     for (String name : variables()) {
       variables

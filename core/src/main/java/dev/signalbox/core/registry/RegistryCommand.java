@@ -57,7 +57,10 @@ public sealed interface RegistryCommand extends Command {
     }
   }
 
-  /** Null if the tag belongs to another command. */
+  /**
+   * Decodes the command that the type tag identifies. Returns null if this type does not declare
+   * that tag.
+   */
   static @Nullable Command read(int tag, ByteReader in) {
     return switch (tag) {
       case ChangeJobs.TAG -> readChanges(in);

@@ -138,7 +138,11 @@ public final class RegistryDecisions {
     step.emit(new RegistryEvent.JobsChanged(changed, gone));
   }
 
-  /** Rejects stale syncs: a lost attempt may send its commit after a newer one was applied. */
+  /**
+   * Whether the git sync attempt that sent this change is still live, and runs the sync job's
+   * latest version. An attempt that was considered lost could otherwise deploy an old commit over a
+   * newer one.
+   */
   private static boolean isCurrent(RegistryView state, GitSource source) {
     int version = state.jobs().get(source.sync()).map(job -> job.latest().number()).orElse(-1);
     return state

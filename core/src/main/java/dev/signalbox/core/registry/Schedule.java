@@ -79,7 +79,7 @@ public record Schedule(
     ONCE,
     /** A skipped local time does not run, and a repeated one runs twice. */
     EXACT,
-    /** As Apache Airflow does from version 2.8 on. */
+    /** Treats skipped and repeated local times as Apache Airflow does from version 2.8 on. */
     AIRFLOW
   }
 

@@ -30,7 +30,7 @@ public record Webhook(
   public static final List<String> CREDENTIAL_HEADERS =
       List.of("authorization", "x-gitlab-token", "x-hub-signature-256");
 
-  /** Ordinals are stored. */
+  /** The format of the webhook's request body. Ordinals are part of the disk format. */
   public enum Format {
     JSON,
     S3

@@ -14,7 +14,7 @@ public record Window(Model model, CalendarSpan size, CalendarSpan shift, Unit tr
   /** How the window is computed. Ordinals are part of the disk format. */
   public enum Model {
     TICKS,
-    /** On the calendar of the schedule's time zone. */
+    /** Computes the window with calendar arithmetic in the schedule's time zone. */
     CALENDAR,
     /** Matches version 1 job specs of the Optimus scheduler: a month has 30 days. */
     OPTIMUS_1,
@@ -22,7 +22,7 @@ public record Window(Model model, CalendarSpan size, CalendarSpan shift, Unit tr
     OPTIMUS_2
   }
 
-  /** Ordinals are part of the format. */
+  /** The unit to which a scheduled time is rounded down. Ordinals are part of the disk format. */
   public enum Unit {
     NONE,
     HOUR,

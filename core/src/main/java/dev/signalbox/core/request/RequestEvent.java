@@ -7,9 +7,9 @@ public sealed interface RequestEvent extends Event {
   record RequestsForgotten(long nowMs) implements RequestEvent {}
 
   /**
-   * The result of a request other than a submission was stored under the key.
-   *
-   * @param subject the full name of what the request is about
+   * The result of a request other than a run submission, such as a dataset update, was stored under
+   * {@code key}, so that a duplicate request gets the same result.
+   * @param subject the full name of the object that the request concerns
    */
   record RequestRecorded(String id, String key, String subject, long result, long bodyHash)
       implements RequestEvent {}

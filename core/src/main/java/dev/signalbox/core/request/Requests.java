@@ -33,7 +33,10 @@ public final class Requests {
 
 
 
-  /** The most ids in each ring. Further requests are rejected, so that no id is evicted. */
+  /**
+   * The most request ids in each of the two ring buffers. Further requests are rejected, because
+   * evicting an id would let a duplicate request through.
+   */
   public static final int COUNT_MAX = 2_000_000;
 
   /** The memory charged per id: twice its size, because the ring buffer grows by doubling. */
@@ -72,8 +75,9 @@ public final class Requests {
   }
 
   /**
-   * Finds the earlier submission with the same request id. An unauthenticated one matches only if
-   * its body is the same, so that a client that has since obtained a token can still retry.
+   * Finds the earlier submission with the same request id from the same caller. An earlier
+   * unauthenticated submission also matches if its body is the same, so that a client can still
+   * retry after it has obtained a token.
    */
   public Optional<Entry> find(Submission submission, long nowMs) {
     Optional<Entry> found = find(submission.requestKey(), nowMs);

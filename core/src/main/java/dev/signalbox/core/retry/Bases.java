@@ -35,7 +35,10 @@ final class Bases {
       return new Scope(params, values.filter(ValueNames::isVariable).texts(), hashOf(params));
     }
 
-    /** Compares only shared parameters. The others were added to the job or removed from it. */
+    /**
+     * Whether the parameters that both scopes have are equal. A parameter in only one of them was
+     * added to or removed from the job, which does not count as a change.
+     */
     boolean hasParamsOf(Scope other) {
       return differences(params, other.params).isEmpty();
     }
@@ -79,7 +82,10 @@ final class Bases {
         question(run, task));
   }
 
-  /** The variables that the task reads. A SQL file may read any. */
+  /**
+   * The namespace variables that the task reads. For a task whose SQL is in a separate file,
+   * returns all of the job's variables, because the file is not inspected.
+   */
   Map<String, String> variables(Run run, int task) {
     Scope scope = scope(run, task);
     if (scope.variables().isEmpty() || !run.taskSpec(task).files().sqlFile().isEmpty()) {
@@ -92,7 +98,8 @@ final class Bases {
   }
 
   /**
-   * A one-task job with only the fields that affect the task's result, without run-time additions.
+   * Wraps the task in a one-task job for hashing. It keeps only the fields that affect the task's
+   * result, and drops what retries add, such as the statement to resume at.
    */
   private static JobSpec alone(TaskSpec written, Scope scope) {
     TaskSpec task = EarlyVariables.replace(written, scope.variables());
@@ -111,7 +118,10 @@ final class Bases {
             .with(TaskOption.STATE_KEY, task.get(TaskOption.STATE_KEY)));
   }
 
-  /** Hashes the task's definition and variables. A change invalidates downstream approvals. */
+  /**
+   * Hashes the task's definition and variables. Downstream approval tasks include this in their own
+   * hash, so that a retry asks for approval again if this task has changed.
+   */
   private String fingerprint(Run run, int task) {
     return fingerprints.computeIfAbsent(
         task, _ -> definition(run, task) + " " + hashOf(variables(run, task)));

@@ -36,7 +36,10 @@ public record ChildTaskRetry(Run before, List<ChildTasks.Found> chosen, boolean 
     return chosen.stream().map(each -> before.taskSpec(each.task()).name()).distinct().toList();
   }
 
-  /** False for repeating tasks, because each repetition starts from scratch. */
+  /**
+   * Whether the selected child tasks can be retried individually. The feature level must support
+   * it, and their parent must not be a repeating task, whose repetitions each start from scratch.
+   */
   public boolean isPossible(FeatureLevel level) {
     return level.has(Feature.DBT_GRAPH)
         && chosen.stream()
@@ -62,7 +65,7 @@ public record ChildTaskRetry(Run before, List<ChildTasks.Found> chosen, boolean 
         chosen.stream()
             .map(each -> each.child().name())
             .collect(Collectors.toCollection(LinkedHashSet::new));
-    // Children are in the order of their dependencies.
+    // Each child is listed after its dependencies, so one pass finds all downstream children.
     for (ChildTask child : before.task(chosen.getFirst().task()).children()) {
       if (downstream
           ? (child.state() != TaskState.SUCCEEDED

@@ -63,7 +63,10 @@ final class EarlierResults {
   /** Each task's name in the earlier run, keyed by {@link #identity}. */
   private final Map<String, String> formerNames = new TreeMap<>();
 
-  /** Skipped tasks whose rerun did not finish. Downstream results still assume the skip. */
+  /**
+   * Tasks that were skipped in one run, and that a retry began to run again without finishing. The
+   * recorded results of their downstream tasks still assume that they are skipped.
+   */
   private final Set<String> rechecked = new TreeSet<>();
 
   /** The parameters and variables that each task could read. */
@@ -127,7 +130,10 @@ final class EarlierResults {
     return name.equals(task) || run.spec().indexOf(name) < 0 ? name : task;
   }
 
-  /** Carries over a result that the run planned to reuse, even if it ended before that task. */
+  /**
+   * Records a result that {@code run}, itself a retry, planned to reuse from an older run. The
+   * result stays available even if {@code run} ended before it reached that task.
+   */
   private void inherit(Run run, String task, Reuse.Result result, Bases bases) {
     String name = nameNow(run, task);
     int index = run.spec().indexOf(task);
@@ -187,7 +193,8 @@ final class EarlierResults {
     if (ended.state() == TaskState.FAILED && !run.failsRun(task) && hasContinued(run, task)) {
       return Optional.of(Reuse.Kind.FAILED);
     }
-    // A retry re-evaluates skips by a trigger rule or condition, unless they used stored values.
+    // Do not reuse a skip that a trigger rule or condition caused, because the retry evaluates
+    // those again. The exception is a task that had read the values that it stores between runs.
     if (ended.state() != TaskState.SKIPPED
         || (ended.firstStored() == null
             && !(Triggers.of(run, task, context) instanceof Triggers.Verdict.Start))) {
@@ -224,7 +231,10 @@ final class EarlierResults {
         : Optional.empty();
   }
 
-  /** Whether a downstream task has succeeded, which retrying this task would run again. */
+  /**
+   * Whether the run went on after this task, and a downstream task succeeded. Retrying this task
+   * would make that one run again too.
+   */
   private static boolean hasContinued(Run run, int task) {
     return run.spec().tasks().downstream(task).stream()
         .anyMatch(
@@ -281,7 +291,9 @@ final class EarlierResults {
     TaskSpec spec = run.taskSpec(task);
     List<String> names =
         itemNames.getOrDefault(identity(spec.name(), ItemHash.of(run, task)), List.of());
-    // A nested job's artifacts are tied to task names, so a moved loop item cannot reuse them.
+    // Prefer the result under the same name, and else that of the same loop item at another
+    // position. The latter is not possible for a nested job's task with artifacts, because
+    // artifacts are tied to task names, which contain the position.
     Optional<String> source =
         Optional.of(spec.name())
             .filter(names::contains)
@@ -311,7 +323,10 @@ final class EarlierResults {
         || (!isEmpty() && lineage.stream().noneMatch(known::contains));
   }
 
-  /** The errors for reused tasks whose dataset updates wait for checks that the job has dropped. */
+  /**
+   * An error for each reused task whose data checks never finished and have since been removed from
+   * the job. Its dataset updates are withheld until those checks pass, which can no longer happen.
+   */
   List<String> lostChecks(List<String> reused, JobSpec next) {
     return reused.stream()
         .flatMap(name -> spec(name + CheckedTasks.SUFFIX).stream())
@@ -360,7 +375,10 @@ final class EarlierResults {
     return expanded.contains(task);
   }
 
-  /** Whether the task has a result, or had no reason to run. */
+  /**
+   * Whether the earlier runs left no work for the task: it has a reusable result, or did not need
+   * to run.
+   */
   boolean isFinished(String task) {
     return finished.contains(task) || results.containsKey(task);
   }
@@ -377,7 +395,10 @@ final class EarlierResults {
         .filter(progress -> !progress.isEmpty());
   }
 
-  /** Where a dbt task, or a SQL program on Argo, resumes. Empty if its action has changed. */
+  /**
+   * The checkpoint from which a retry resumes a partly finished dbt task, or a SQL program that
+   * runs on Argo Workflows. Empty if the task's action has changed since.
+   */
   Optional<String> checkpointFor(TaskSpec task) {
     return spec(task.name())
         .filter(before -> before.action().equals(task.action()))

@@ -49,7 +49,8 @@ final class MissingInputs {
     TaskSpec unconditional = spec.withWhen(Trigger.SUCCESS);
     for (String name : Artifacts.outputsReadBy(unconditional)) {
       int source = trial.spec().indexOf(nested + ValueNames.taskOf(name));
-      // SQL reads a missing output as NULL, which is acceptable unless its task was left out.
+      // An output is required if a reference without a default reads it. Other reads tolerate a
+      // missing output (SQL sees NULL), but are an error too if the retry omits the producing task.
       boolean required =
           source >= 0
               && (References.required(unconditional).contains(name)

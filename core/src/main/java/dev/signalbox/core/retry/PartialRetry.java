@@ -38,7 +38,10 @@ import java.util.stream.IntStream;
 public final class PartialRetry {
   private final Run run;
 
-  /** Tasks that were skipped without an upstream failure, and still have no reason to run. */
+  /**
+   * Tasks that were skipped for a reason other than an upstream failure, such as a false condition,
+   * and that the retry does not run either.
+   */
   private final Set<String> idle = new TreeSet<>();
 
   private final Set<String> again = new TreeSet<>();
@@ -121,7 +124,8 @@ public final class PartialRetry {
   }
 
   /**
-   * A loop or nested job of the retry that was expanded from the outputs of a task that runs again.
+   * Names a loop or nested job whose tasks were generated from the outputs of a task that the retry
+   * runs again. The generated tasks may not match the new outputs.
    */
   public static Optional<String> staleExpansion(JobSpec retry) {
     for (TaskSpec task : retry.tasks()) {
@@ -145,7 +149,10 @@ public final class PartialRetry {
     return at < 0;
   }
 
-  /** A task that the retry leaves out, and that was skipped by a condition on these parameters. */
+  /**
+   * Names a skipped task that the retry omits, although its condition reads one of the {@code
+   * changed} parameters and so might now be true.
+   */
   public static Optional<String> staleCondition(Run run, JobSpec retry, Set<String> changed) {
     return IntStream.range(0, run.tasks().size())
         .filter(task -> run.task(task).state() == TaskState.SKIPPED)
@@ -160,7 +167,8 @@ public final class PartialRetry {
   public static Values outputsFor(Run run, JobSpec again) {
     Values.Builder values = Values.NONE.edit();
     for (TaskSpec task : again.tasks()) {
-      // Expansion replaces a task's dependencies, so only the submitted job has the originals.
+      // Expanding a loop or nested job replaces its dependencies with the generated tasks. So if
+      // the retry expands it again, take its original dependencies from the submitted job.
       JobSpec submitted = run.submission().spec();
       JobSpec job =
           task.standsForOthers() || submitted.indexOf(task.name()) < 0 ? run.spec() : submitted;

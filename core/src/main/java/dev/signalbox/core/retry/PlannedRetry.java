@@ -22,9 +22,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A retry that is ready to be submitted. A rerun task always starts from the same stored values as
- * before, such as the old watermark. An approval or skip is reused only if its inputs are
- * unchanged.
+ * A retry that is ready to be submitted. A task that runs again starts from the values that it had
+ * stored before the original run, such as the old watermark. An earlier approval or skipped outcome
+ * is reused only if the task's inputs are unchanged.
  * @param conflict why another retry of the same run forbids this one; empty if none does
  */
 public record PlannedRetry(Submission submission, Plan plan, String conflict) {
@@ -99,7 +99,10 @@ public record PlannedRetry(Submission submission, Plan plan, String conflict) {
             new RetryWarnings(family, base, trial));
   }
 
-  /** The latest unsuccessful retry of the same run, whose progress a partial retry would lose. */
+  /**
+   * The latest unsuccessful retry of the same run, if there is one to continue from. A retry built
+   * only from the original run's unfinished tasks would lose that retry's progress.
+   */
   public static Optional<RunId> continuation(
       Submission next, RetryFamily family, Selection selection) {
     return Optional.of(family.base(next, selection).id())
@@ -107,8 +110,9 @@ public record PlannedRetry(Submission submission, Plan plan, String conflict) {
   }
 
   /**
-   * Reports a conflict if another retry reran a task whose older result this one reuses, without
-   * completing the downstream tasks.
+   * Describes a conflict with {@code other}, another retry of the same run. There is one if {@code
+   * other} ran a task again without completing its downstream tasks, and this retry would reuse
+   * that task's older result.
    */
   private static Optional<String> conflict(Run other, Reuse reuse) {
     for (int task = 0; task < other.tasks().size() && !RetryFamily.isComplete(other); task++) {
@@ -137,7 +141,7 @@ public record PlannedRetry(Submission submission, Plan plan, String conflict) {
         : run;
   }
 
-  /** How the retry differs from a clean run. */
+  /** Warnings for the user about how this retry differs from running the job from scratch. */
   public List<String> warnings() {
     return submission.origin().details().carryover().warnings();
   }

@@ -64,8 +64,9 @@ record Progress(
   }
 
   /**
-   * The keys of stored task values that unrelated runs have changed since the original run.
-   * Includes keys found by earlier retries, whose own writes hide such changes.
+   * The keys of the values that tasks store between runs, such as watermarks, which an unrelated
+   * run has changed since the original run. Includes the keys that earlier retries found, because
+   * only the last writer is recorded, and a retry may have written since.
    */
   private List<String> overtaken() {
     List<RunId> related = family.ids();
@@ -86,9 +87,10 @@ record Progress(
   }
 
   /**
-   * The keys of stored task values that this run must not update, so that a watermark does not pass
-   * data that omitted tasks never get. Retries of failed runs are exempt, because the failure stays
-   * unresolved until those tasks have run.
+   * The keys of stored task values, such as watermarks, that this run must not update. The run
+   * omits downstream tasks, which would never get the data if the watermark advanced past it.
+   * Retries of failed runs are exempt, because the failure stays unresolved until those tasks have
+   * run.
    * @param isRetry false for a run that only takes its inputs from an earlier one
    */
   private List<String> held(boolean isRetry) {

@@ -73,7 +73,8 @@ public record Repair(
   /** The ways in which a run that resolves this failure can have been started. */
   public static Set<Cause> causes(Work run) {
     Set<Cause> causes = EnumSet.complementOf(EnumSet.of(Cause.SESSION));
-    // Skip scheduled runs, by far the most numerous: the schedule never runs a time twice.
+    // A later scheduled run cannot resolve this failure, because the schedule runs each time only
+    // once. Excluding scheduled runs, by far the most numerous, shortens the search.
     if (run.purpose().kind() != Work.Kind.SYNC
         && (run.cause() == Cause.SCHEDULE || run.purpose().tickMs() < 0)) {
       causes.removeAll(List.of(Cause.SCHEDULE, Cause.EMPTY_POLL));
@@ -85,7 +86,10 @@ public record Repair(
     return run.state() == RunState.FAILED || run.state() == RunState.CANCELLED;
   }
 
-  /** Whether the retry's parameters select other stored values, so it misses the failed data. */
+  /**
+   * Whether the retry has other parameters and so starts from other stored values, such as another
+   * customer's watermark. It then does not process the data that the failed run left unfinished.
+   */
   private static boolean hasOtherState(Work retry, Work failed) {
     return retry.purpose().inputs() != failed.purpose().inputs()
         && !retry.effects().started().containsAll(failed.effects().advanced());
@@ -95,7 +99,8 @@ public record Repair(
   private static boolean repeats(Work later, Work failed) {
     Work.Purpose now = later.purpose();
     Work.Purpose then = failed.purpose();
-    // If the failed run advanced a watermark, a run that starts from there skips the failed data.
+    // Among other conditions, the later run must start from the old value of each watermark that
+    // the failed run advanced. Otherwise it skips the data that the failed run left unfinished.
     if (then.kind() == Work.Kind.QUERY
         || now.kind() != then.kind()
         || (later.effects().declined() && !failed.effects().declined())
@@ -106,7 +111,9 @@ public record Repair(
       return true;
     }
     if (then.isNamed()) {
-      // Any run for the same scheduled time counts, as it does for "after" and "backfill --only".
+      // If the failed run had default parameters or was part of a backfill, any run for the same
+      // scheduled time counts. Job dependencies ("after") and "backfill --only" match runs the same
+      // way.
       boolean anyInputs =
           then.kind() == Work.Kind.REGISTERED
               && (then.inputs() == 0 || failed.cause() == Cause.BACKFILL);

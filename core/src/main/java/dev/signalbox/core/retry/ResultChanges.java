@@ -10,12 +10,19 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Detects which inputs of a recorded task result would be different in a retry. */
+/**
+ * Compares the inputs with which a task ran earlier (its definition, parameters, variables and
+ * files) with those that it would have in a retry. The retry uses this to decide whether to reuse
+ * the task's result.
+ */
 final class ResultChanges {
   private final EarlierResults earlier;
   private final Bases bases;
 
-  /** The parameters and variables that differ from those of the retried run. */
+  /**
+   * The names of the parameters and variables found so far whose values differ between the earlier
+   * run and its retry.
+   */
   private final Set<String> values = new TreeSet<>();
 
   ResultChanges(EarlierResults earlier, RunContext context) {
@@ -24,10 +31,12 @@ final class ResultChanges {
   }
 
   /**
-   * Annotates the result with the inputs that have changed since it was recorded.
-   * @param upstreamChanged an upstream task has another outcome, which does not invalidate the
-   * result
-   * @param whileSkipped the upstream tasks that must stay skipped for the result to be valid
+   * Returns a task's earlier result, annotated with which of the task's inputs differ in the retry.
+   * @param trial the simulated run of the retry
+   * @param upstreamChanged whether an upstream task's outcome differs in the retry; this is
+   * recorded, but does not invalidate a successful result
+   * @param whileSkipped previously skipped upstream tasks that run again; the result is valid only
+   * if they are skipped again
    */
   Reuse.Result withTerms(
       Reuse.Result result,
@@ -60,9 +69,11 @@ final class ResultChanges {
   }
 
   /**
-   * Whether the result is a skip or rejected approval whose inputs have changed. Changed asset
-   * files do not affect a user's decision. A granted approval is requested again only if a task
-   * needs it.
+   * Whether a retry must not reuse this result, because the task's inputs have changed.
+   * <p>If the task's own exit code or timeout skipped it, any change counts. If a user skipped the
+   * task or rejected its approval request, changes to the job's files or to upstream outcomes do
+   * not count. A success is never outdated here: {@link RetryPlanner} repeats a granted approval
+   * only if a task that runs again depends on it.
    */
   static boolean isOutdated(Reuse.Result result, TaskSpec task) {
     return switch (result.kind()) {

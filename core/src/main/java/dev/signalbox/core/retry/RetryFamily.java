@@ -59,14 +59,18 @@ public record RetryFamily(List<Run> chain, List<Run> others) {
   }
 
   /**
-   * Whether only failed teardowns are selected. They need the outputs of their own run's set-up.
+   * Whether the user selected only failed teardown (clean-up) tasks. Such a retry must continue the
+   * run in which they failed, because they need the outputs of that run's set-up tasks.
    */
   boolean releasesOnly(Selection selection) {
     return !selection.tasks().isEmpty()
         && Teardowns.names(Teardowns.unreleased(retried())).containsAll(selection.tasks());
   }
 
-  /** The runs with the same parameters whose results {@code base} has not inherited. */
+  /**
+   * The related runs with the same parameters that are not ancestors of {@code base}, the run that
+   * the retry continues. {@code base} therefore lacks their results.
+   */
   List<Run> unknownTo(Run base, Submission next) {
     Map<RunId, Run> unknown = new TreeMap<>();
     all().forEach(run -> unknown.put(run.id(), run));

@@ -21,7 +21,8 @@ import java.util.stream.IntStream;
 /** Checks a simulated retry for the set-up tasks and approvals that it needs. */
 record RetryGuards(Run trial, BitSet running, BitSet mayRun, RunContext context) {
   /**
-   * The set-up and teardown pairs that must rerun, because the set-up or a task between them may.
+   * The names of the set-up and teardown tasks that the retry must run again. Both tasks of a pair
+   * run again if the set-up, or any task between the two, may run.
    */
   Set<String> setUpsAndTeardowns() {
     TaskGraph tasks = trial.spec().tasks();
@@ -46,7 +47,10 @@ record RetryGuards(Run trial, BitSet running, BitSet mayRun, RunContext context)
     return names;
   }
 
-  /** The reused approvals that a running task depends on. */
+  /**
+   * The approval tasks whose earlier grant the retry would reuse, and that are upstream of a task
+   * that may run again.
+   */
   List<String> approvalsInUse() {
     return approvals()
         .filter(

@@ -37,7 +37,10 @@ import java.util.stream.IntStream;
  * log stores only the plan, so this logic can change without a new feature level.
  */
 public final class RetryPlanner {
-  /** An id that no real run has, so an approval question that contains the run id counts as new. */
+  /**
+   * The id of the simulated run. No real run has it, so an approval prompt that includes the run id
+   * differs from the earlier prompt, as it will in the real retry.
+   */
   private static final RunId TRIAL_ID = new RunId(Long.MAX_VALUE);
 
   /**
@@ -90,10 +93,16 @@ public final class RetryPlanner {
   private final Selection selection;
   private final Set<String> chosen;
 
-  /** Tasks that run again only because others need them. Downstream results stay valid. */
+  /**
+   * Set-up, teardown and approval tasks that run again only because other rerun tasks need them.
+   * Repeating them does not invalidate the results of downstream tasks.
+   */
   private final Set<String> repeated;
 
-  /** The plan's results, and an assumed success for each task that runs. */
+  /**
+   * The outcome of each task in the simulation, by name: its planned result, or an assumed success
+   * if the task will run.
+   */
   private final Map<String, Reuse.Result> assumed = new TreeMap<>();
 
   private final Map<String, Reuse.Result> results = new TreeMap<>();
@@ -120,12 +129,18 @@ public final class RetryPlanner {
   /** Rerun tasks that may change data (not waits or repeated set-ups), and all downstream tasks. */
   private final BitSet working = new BitSet();
 
-  /** Tasks whose outcome changed without invalidating any result, and their downstream tasks. */
+  /**
+   * Tasks whose outcome may differ in the retry without forcing downstream tasks to rerun, such as
+   * newly added tasks. Also contains their downstream tasks.
+   */
   private final BitSet altered = new BitSet();
 
   private final BitSet dropped = new BitSet();
 
-  /** Maps a task's index to the previously skipped tasks that rerun: itself or upstream ones. */
+  /**
+   * For each task index, the names of the tasks that were skipped before and now run again, among
+   * that task and its upstream tasks.
+   */
   private final Map<Integer, Set<String>> rechecks = new TreeMap<>();
 
   private final ResultChanges changes;
@@ -186,12 +201,18 @@ public final class RetryPlanner {
     }
   }
 
-  /** Whether to list a task as running if a skipped upstream task reruns: only without a result. */
+  /**
+   * Whether the plan lists this task as one that may run, given that a previously skipped task
+   * upstream of it runs again. It does unless the plan already has a result for the task.
+   */
   private boolean mayFollowRecheck(int task) {
     return !results.containsKey(trial.taskSpec(task).name());
   }
 
-  /** The running tasks, and those that run if a skipped task is not skipped again. */
+  /**
+   * The tasks that the retry runs, plus those that run only if a previously skipped upstream task
+   * is not skipped this time.
+   */
   private BitSet mayRun() {
     BitSet all = (BitSet) running.clone();
     rechecks.keySet().forEach(all::set);
@@ -246,10 +267,12 @@ public final class RetryPlanner {
     if (spec.standsForOthers()) {
       running.set(task, running.get(task) || anyNeed(task, running));
       stale.set(task, stale.get(task) || earlier.hasLostItems(trial, task, groups));
-      // Omitting any of its tasks skips a loop or nested job, even if that task need not run.
+      // A loop or nested job ends as skipped if the retry omits any of its tasks, even one with no
+      // work left. So mark it as blocking its downstream tasks.
       blocked.set(task, needs(task).anyMatch(part -> Reuse.isLeftOut(trial, part)));
     } else if (state == TaskState.FAILED && !results.containsKey(spec.name())) {
-      // The task's condition or expansion failed in the simulation. New outputs may fix that.
+      // The task's condition or expansion failed in the simulation, which has only old task
+      // outputs. Report a problem only if no upstream task reruns, because new outputs may fix it.
       stale.set(task);
       if (!decided.get(task)) {
         decide(task);
@@ -261,7 +284,8 @@ public final class RetryPlanner {
         }
       }
     } else if (!decided.get(task) && (anyNeed(task, stale) || (readsRun && !chosen.isEmpty()))) {
-      // The task was skipped with the assumed results, but may run with the real ones.
+      // The simulation skipped the task, based on assumed upstream results. The real results may
+      // differ, so plan for the task as if it started.
       decide(task);
     } else if (!decided.get(task) && earlier.hasSucceeded(trial, task)) {
       dropped.set(task, !isHandler(spec));
@@ -324,7 +348,10 @@ public final class RetryPlanner {
     return expands ? Optional.empty() : Optional.of(run(task, recorded, isChosen));
   }
 
-  /** Reuses a result, or assumes that a skip happens again. Empty if neither applies. */
+  /**
+   * Returns the task's earlier result if it can be reused. For a previously skipped task that must
+   * run again, returns a simulated skip. Otherwise empty.
+   */
   private Optional<Reuse.Result> keep(int task, Optional<Reuse.Result> recorded) {
     TaskSpec spec = trial.taskSpec(task);
     boolean mayRecheck =
@@ -339,7 +366,8 @@ public final class RetryPlanner {
             task,
             anyNeed(task, altered),
             List.copyOf(upstreamRechecks(task)));
-    // A task that skipped itself depended on external conditions, which may have changed.
+    // A skip by the task's own exit code or timeout reflects external conditions, which may have
+    // changed. So reuse such a skip only if the user limited the retry to other tasks.
     if (!ResultChanges.isOutdated(result, spec)
         && !(result.kind() == Reuse.Kind.SKIPPED_ITSELF && chosen.isEmpty())) {
       return reuse(task, result);
@@ -348,7 +376,10 @@ public final class RetryPlanner {
     return mayRecheck && result.state() == TaskState.SKIPPED ? recheck(task) : Optional.empty();
   }
 
-  /** Runs a skipped task again. Downstream results hold if it is skipped again. */
+  /**
+   * Plans to run a previously skipped task again, and simulates another skip. The earlier results
+   * of downstream tasks stay valid only if it really is skipped again.
+   */
   private Optional<Reuse.Result> recheck(int task) {
     running.set(task);
     working.set(task);
@@ -356,7 +387,10 @@ public final class RetryPlanner {
     return Optional.of(Reuse.Result.of(Reuse.Kind.SKIPPED_ITSELF, ""));
   }
 
-  /** Whether any task generated from this one may have a result, or may have been chosen. */
+  /**
+   * Whether this loop or nested job must be expanded, to plan its tasks one by one: some may have
+   * earlier results, or the user selected one by name.
+   */
   private boolean hasDecidableParts(TaskSpec task) {
     return earlier.wasExpanded(task.name())
         || chosen.stream().anyMatch(name -> name.startsWith(task.name() + "."));
@@ -378,7 +412,9 @@ public final class RetryPlanner {
           .checkpointFor(EarlyVariables.replace(spec, trial.inputs(task).texts()))
           .ifPresent(statement -> checkpoints.put(spec.name(), statement));
     }
-    // A newly added task does not invalidate successful downstream tasks.
+    // Running a task normally invalidates downstream results. Unless the user selected it, that
+    // does not apply to a task that is new in the job, or a successful one that reruns only because
+    // other tasks need it.
     boolean onlyRepeated =
         groups.isPartOf(spec, repeated)
             && recorded.filter(each -> each.state() == TaskState.SUCCEEDED).isPresent();
@@ -412,7 +448,8 @@ public final class RetryPlanner {
   private Optional<Reuse.Result> leaveOut(int task) {
     TaskSpec spec = trial.taskSpec(task);
     blocked.set(task, isOwed(spec));
-    // Failure handlers and clean-up tasks do not count as unfinished work of a failed run.
+    // An omitted task with an outdated result is listed as unfinished work of the failed run,
+    // unless it is a failure handler or a clean-up task (rule ALWAYS).
     outdated.set(
         task,
         (outdated.get(task) || stale.get(task))
@@ -427,12 +464,18 @@ public final class RetryPlanner {
     return give(task, Reuse.Kind.LEFT_OUT);
   }
 
-  /** Whether the task still has to run. A failure handler does not once the failure is fixed. */
+  /**
+   * Whether the task is unfinished work of the earlier run. A task that runs only after a failure
+   * is not, because it is unnecessary once the failure is fixed.
+   */
   private boolean isOwed(TaskSpec task) {
     return !earlier.isFinished(task.name()) && !isHandler(task);
   }
 
-  /** Whether the task is a failure handler. The fallback of an optional task is not one. */
+  /**
+   * Whether the task only handles a failure of the run. A task that runs when an optional task
+   * fails does not count: it is a fallback, and part of a successful run.
+   */
   private boolean isHandler(TaskSpec task) {
     return task.when().needsFailure()
         && task.needs().stream()

@@ -20,7 +20,10 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Describes how a retry differs from a clean run. Its plan and its run show these texts. */
+/**
+ * Collects warnings about how a retry differs from running the job from scratch. Users see them in
+ * the retry's plan and on the resulting run.
+ */
 final class RetryWarnings {
   private static final int NAMES_MAX = 10;
 

@@ -29,9 +29,10 @@ final class StateStarts {
   private StateStarts() {}
 
   /**
-   * The stored values that each task started from, in this run or the runs that it retried, keyed
-   * by {@link StateKey#slots}. A task that only failed has no entry, because it changed nothing and
-   * later runs processed its data. Backfills are the exception: their values are private.
+   * The stored values, such as watermarks, that each task started from in this run or the runs that
+   * it retried, keyed by {@link StateKey#slots}. A task that only failed has no entry: it did not
+   * advance its watermark, so later runs processed its data. In a backfill it does have one,
+   * because a backfill uses a private copy of the values.
    */
   static Map<String, Carryover.Start> recordedBy(Run run) {
     Map<String, Carryover.Start> starts = new TreeMap<>(RunMetadata.of(run).carryover().states());

@@ -122,7 +122,8 @@ public record Work(
     if (origin.version() > 0) {
       inputs.entrySet().removeAll(job.params().entrySet());
     }
-    // Include the command line, because ad hoc commands are named only after their program.
+    // An ad hoc command's job is named after its program alone. Include the whole command line, so
+    // that runs with different arguments do not count as the same work.
     ActionCodec.command(first)
         .filter(_ -> single)
         .ifPresent(argv -> inputs.put(" command", argv.toString()));

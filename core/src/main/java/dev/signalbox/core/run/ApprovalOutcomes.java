@@ -10,11 +10,16 @@ import dev.signalbox.core.value.Values;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The outcomes of an approval. Its inputs become the outputs of its task. */
+/**
+ * Builds the outcomes of approval tasks. The values that the approver enters become task outputs.
+ */
 public final class ApprovalOutcomes {
   private ApprovalOutcomes() {}
 
-  /** The inputs must be valid for the form. */
+  /**
+   * The outcome of a granted approval. The caller must have validated {@code inputs}, the values
+   * that the approver entered, against the form.
+   */
   public static Outcome approved(
       ApprovalForm form, Map<String, String> inputs, String by, String reason, ValueRules rules) {
     Values.Builder values = Values.NONE.edit();

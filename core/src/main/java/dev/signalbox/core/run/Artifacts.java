@@ -131,7 +131,10 @@ public final class Artifacts {
     return texts.flatMap(text -> ResultFiles.in(text).stream()).toList();
   }
 
-  /** Without recursion: a chain may be 10,000 tasks long. */
+  /**
+   * Visits the tasks upstream of {@code starts}. It uses an explicit stack instead of recursion,
+   * because a dependency chain may be 10,000 tasks long.
+   */
   private void visitUpstream(List<Integer> starts, boolean inclusive) {
     Set<Integer> opened = new TreeSet<>();
     Deque<Integer> stack = new ArrayDeque<>(starts);
@@ -183,7 +186,8 @@ public final class Artifacts {
 
   private boolean readsResultFile(int task) {
     TaskSpec reader = run.taskSpec(task);
-    // A loop item or a nested job's parameter can also be the path of a result file.
+    // The path of an upstream task's result file can also arrive as a loop item or as a nested
+    // job's parameter. So check such tasks even if they read no task outputs directly.
     boolean isPart = !reader.parent().isEmpty() || reader.env().containsKey(FanOut.VARIABLE);
     return (isPart || (!reader.needs().isEmpty() && !outputsReadBy(reader).isEmpty()))
         && !resultsReadBy(run, task).isEmpty();

@@ -20,7 +20,10 @@ record AttemptRules(Run run, int task, long nowMs, RunContext context) {
     record Again(long delayMs) implements Next {}
   }
 
-  /** The outcome to record. A timeout counts as success for delays, and for waits so configured. */
+  /**
+   * The outcome to record for the attempt. A timeout becomes a success for a task that only sleeps,
+   * and for a waiting task with {@link OnTimeout#SUCCEED}.
+   */
   Outcome recorded(Outcome reported) {
     TaskSpec spec = run.taskSpec(task);
     boolean succeeds =
@@ -38,8 +41,9 @@ record AttemptRules(Run run, int task, long nowMs, RunContext context) {
   }
 
   /**
-   * Whether the attempt's own timeout expired. A worker that gets no stop request from the leader
-   * also reports TIMED_OUT when the run's timeout expires.
+   * Whether the attempt's own timeout expired, and not that of the whole run. The state TIMED_OUT
+   * alone is ambiguous: a worker also reports it for the run's timeout if the leader's stop request
+   * does not arrive.
    */
   private boolean hasTimedOut(Outcome outcome) {
     return outcome.state() == AttemptState.TIMED_OUT
@@ -48,7 +52,10 @@ record AttemptRules(Run run, int task, long nowMs, RunContext context) {
             || run.spec().timeoutMs() == 0);
   }
 
-  /** A run stores the outputs of its tasks, so there is a limit for all of them together. */
+  /**
+   * Enforces the limit on the total size of a run's task outputs, including this attempt's. The
+   * limit exists because the outputs are stored with the run.
+   */
   private Outcome bounded(Outcome outcome) {
     if (outcome.values().isEmpty()) {
       return outcome;
@@ -100,7 +107,8 @@ record AttemptRules(Run run, int task, long nowMs, RunContext context) {
       return new Next.Again(
           codes.retryAfterMs().getOrDefault(exitCode, spec.retry().delayMs(tries, random)));
     }
-    // Skip a rejected optional approval, because an optional failure would let later tasks run.
+    // A rejected optional approval ends as SKIPPED, not FAILED. The failure of an optional task is
+    // ignored, so downstream tasks would run without the approval.
     boolean skips =
         (spec.isApproval() && spec.get(TaskOption.OPTIONAL))
             || (hasTimedOut(outcome) && spec.get(TaskOption.ON_TIMEOUT) == OnTimeout.SKIP);

@@ -25,7 +25,10 @@ public record Basis(long definition, long params, long variables, long assets, l
       this.words = words;
     }
 
-    /** Runs store this text, so rewording it needs a feature level. */
+    /**
+     * The phrase for this aspect in messages. Those are part of the replicated state, so rewording
+     * it needs a new feature level.
+     */
     public String words() {
       return words;
     }

@@ -6,7 +6,7 @@ public enum Cause {
   SCHEDULE,
   BACKFILL,
   RETRY,
-  /** An interactive session, whose program the user types as its input. */
+  /** An interactive session, which executes what the user types while it runs. */
   SESSION,
   /** Triggered by dataset updates. */
   DATASET,

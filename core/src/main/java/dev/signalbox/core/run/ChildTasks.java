@@ -21,7 +21,10 @@ public final class ChildTasks {
 
   private ChildTasks() {}
 
-  /** The task's children after a report. A restarted worker repeats all reports of an attempt. */
+  /**
+   * Merges a worker's report into the task's list of child tasks. Stale entries are ignored,
+   * because a restarted worker resends all reports of an attempt.
+   */
   static List<ChildTask> merged(Run run, int task, List<ChildTask> reported) {
     int attempt = run.liveAttempt(task).number();
     Map<String, ChildTask> all = new LinkedHashMap<>();
@@ -84,7 +87,9 @@ public final class ChildTasks {
     List<ChildTask> children = run.task(task).children();
     Reuse reuse = run.submission().origin().reuse();
     List<String> inherited = reuse == null ? List.of() : reuse.fingerprints(spec.name());
-    // An attempt reports its reused children first, so a non-empty list already includes them.
+    // Until the task reports child tasks, use the checkpoint inherited from the retried run. After
+    // that the inherited fingerprints are redundant, because an attempt reports reused children
+    // first.
     return children.isEmpty()
         ? inherited
         : Stream.of(

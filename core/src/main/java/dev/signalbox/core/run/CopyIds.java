@@ -14,7 +14,10 @@ import java.util.TreeMap;
 public final class CopyIds {
   private CopyIds() {}
 
-  /** Each item of a loop, and each repetition, has its own id. */
+  /**
+   * The idempotency key for the task's append to a table. Each loop item, and each repetition of a
+   * repeating task, gets its own.
+   */
   public static String of(Run run, int task) {
     String name = run.taskSpec(task).name();
     String[] parts = {
@@ -56,7 +59,10 @@ public final class CopyIds {
     return inherited.contains("/") ? inherited : inherited + "/" + oldName;
   }
 
-  /** Includes the creation time to distinguish the runs of different clusters. */
+  /**
+   * The run's part of an idempotency key. It includes the creation time, because runs of different
+   * clusters can have the same id.
+   */
   private static String stamp(Run run) {
     return run.id() + "@" + run.createdMs();
   }

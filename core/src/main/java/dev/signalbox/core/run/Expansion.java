@@ -234,7 +234,8 @@ final class Expansion {
       throw new ExpansionFailure(
           "more than " + Action.NestedJob.DEPTH_MAX + " jobs would run within each other");
     }
-    // Reserve the size first, because checking parameters takes time proportional to the job.
+    // Count the nested job against the run's size limit first, so that an oversized run fails
+    // before the parameter check, whose cost grows with the job's size.
     long reserved = context.rules().flow().reservedBytes(registered.spec());
     reserve(reserved);
     Values params = params(registered, call, inputs);
@@ -244,7 +245,8 @@ final class Expansion {
       expanded.add(within(one, context.rules().recoveryOf(task).withJobTimeout(task, registered.spec())));
       size += TaskSize.of(expanded.getLast());
       if (size > FlowRules.GENERATED_BYTES_MAX) {
-        // Tasks copy the calling task's dependencies, so even one nested job can exceed the limit.
+        // Stop early: reserve throws at this size. Generated tasks copy the calling task's
+        // dependencies, so even one nested job can grow beyond the limit.
         reserve(size);
       }
     }
@@ -298,7 +300,10 @@ final class Expansion {
     }
   }
 
-  /** A task without dependencies gets those of the task that calls its job. */
+  /**
+   * Adapts a nested job's task to the run by prefixing its name with that of {@code parent}, the
+   * task that calls the job. A task without dependencies gets those of {@code parent}.
+   */
   private TaskSpec within(TaskSpec parent, TaskSpec task) throws ExpansionFailure {
     String prefix = parent.name() + ".";
     if (!Bounds.isName(prefix + task.name())) {

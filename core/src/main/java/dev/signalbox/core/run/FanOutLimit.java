@@ -18,8 +18,9 @@ final class FanOutLimit {
   }
 
   /**
-   * The item to admit now that {@code ended} has ended. Nested jobs that are running or {@code
-   * expanding} are still in the state WAITING.
+   * The next loop item to start, now that the item {@code ended} has ended. Items that are running
+   * or {@code expanding} nested jobs are passed over: they have started, although their state is
+   * still WAITING.
    */
   static OptionalInt next(Run run, int ended, List<Integer> expanding) {
     if (run.taskSpec(ended).fanOut().atMost() == 0) {

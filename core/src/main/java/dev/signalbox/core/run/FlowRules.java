@@ -13,10 +13,16 @@ import java.util.function.Function;
 
 /** Rules for ending attempts, expanding loops and nested jobs, and manually set task outcomes. */
 public class FlowRules {
-  /** The size of tasks that is safe to generate before they are measured. */
+  /**
+   * The most bytes of tasks that expanding loops and nested jobs may generate in memory before the
+   * job's real size limit is checked.
+   */
   protected static final long GENERATED_BYTES_MAX = 8L * Bounds.SPEC_BYTES_MAX;
 
-  /** The outcome to store. A run with many attempts shortens their messages. */
+  /**
+   * The attempt outcome to store in the run. Once the run has many attempts, the message is
+   * truncated to save memory.
+   */
   public Outcome stored(Run run, Outcome outcome) {
     return run.attemptsTotal() <= Bounds.WHOLE_MESSAGES_MAX ? outcome : outcome.brief();
   }
@@ -32,12 +38,18 @@ public class FlowRules {
     return failed;
   }
 
-  /** Whether the next loop item starts when one ends as a side effect of a manually set outcome. */
+  /**
+   * Whether a loop with a concurrency limit starts its next item when an item ends indirectly,
+   * because a user manually set another task's outcome.
+   */
   public boolean admitsAfterMarks() {
     return true;
   }
 
-  /** The tasks to expand. A task is due several times if its dependencies ended together. */
+  /**
+   * Removes duplicates from the loops and nested jobs that are ready to be expanded. A task is
+   * listed several times if several of its dependencies ended together.
+   */
   public List<Integer> toExpand(List<Integer> due) {
     return due.stream().distinct().toList();
   }
@@ -56,7 +68,10 @@ public class FlowRules {
     return new Action.Loop(Map.of());
   }
 
-  /** Whether a job call in a loop records its item, which keys the values that its tasks store. */
+  /**
+   * Whether a loop item that calls a job records the item's value. The called job's tasks then
+   * store their values between runs per item, not per list position.
+   */
   public boolean recordsItems() {
     return true;
   }
@@ -66,7 +81,10 @@ public class FlowRules {
     return true;
   }
 
-  /** Whether a nested job with a schedule gets its caller's window. */
+  /**
+   * Whether a job that has a schedule, when called as a nested job, inherits the data window of the
+   * run that calls it.
+   */
   public boolean passesWindows() {
     return true;
   }

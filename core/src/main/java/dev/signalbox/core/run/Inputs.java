@@ -55,7 +55,8 @@ public record Inputs(Run run, ValueRules rules) {
     if (isSql) {
       addSqlVariables(reader, basic, all);
     }
-    // On a separate worker, these values have already arrived among the run's parameters.
+    // Add the run metadata and related values, unless "run.id" is present. It is on a separate
+    // worker, which receives all these values from the server among the run's parameters.
     if (RunMetadata.isReadBy(reader) && !basic.has("run.id")) {
       all.putAll("run.", RunMetadata.values(run, rules));
       reader.get(TaskOption.ITEM).forEach(item -> all.putText(ITEM, item));
@@ -117,7 +118,8 @@ public record Inputs(Run run, ValueRules rules) {
         state.find(name).ifPresent(value -> all.put("state." + name, value.structured()));
       }
     }
-    // A repetition that fails starts again from the outputs of the one before it.
+    // "self" exposes the outputs of earlier attempts. For a repeating task use only successful
+    // ones, so that a failed repetition is retried with the outputs of the previous repetition.
     boolean repeats =
         !reader.get(TaskOption.REPEAT).isNone() && rules.of(reader).hidesFailedRepetitions();
     (repeats ? run.task(task).successes() : run.task(task).attempts())
@@ -204,7 +206,8 @@ public record Inputs(Run run, ValueRules rules) {
       return run.values(task);
     }
     Values.Builder all = Values.NONE.edit();
-    // A partial retry has the outputs of the tasks that it leaves out among its parameters.
+    // A retry that omits some of the nested job's tasks carries their earlier outputs in its
+    // submission. Start with those, then add the outputs of the tasks in this run.
     Values earlier = run.submission().values().below(ValueNames.outputsOf(spec.name()));
     for (String name : earlier.texts().keySet()) {
       all.put(name.substring(name.lastIndexOf('.') + 1), earlier.find(name).orElseThrow());
@@ -236,7 +239,10 @@ public record Inputs(Run run, ValueRules rules) {
             ValueType.JSON));
   }
 
-  /** An empty output is how SQL passes on NULL. */
+  /**
+   * Converts a task output to JSON. An untyped value is quoted if {@code texts} is set. Otherwise
+   * an empty one becomes null, because SQL tasks output NULL as empty text.
+   */
   private static String json(TypedValue value, boolean texts) {
     if (value.type() != ValueType.UNKNOWN && value.type() != ValueType.BOOLEAN) {
       return value.json();
@@ -244,7 +250,10 @@ public record Inputs(Run run, ValueRules rules) {
     return texts ? JsonArray.quoted(value.text()) : value.text().isEmpty() ? "null" : value.json();
   }
 
-  /** For each loop of a nested job, an object with the arrays of its outputs. */
+  /**
+   * Collects the outputs of the loops inside a nested job. Each loop becomes a JSON object that
+   * maps an output's name to an array with one value per loop item.
+   */
   private Values loopOutputsOf(int task) {
     TaskSpec job = run.taskSpec(task);
     Map<String, String> objects = new TreeMap<>();

@@ -14,7 +14,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/** Tells apart the items of a loop that get the same numbered name in different runs. */
+/**
+ * Identifies a loop item by its content. A task name such as {@code load.3} gives only the item's
+ * position, and may stand for another item in another run.
+ */
 public final class ItemHash {
   private static final Pattern NUMBERED = Pattern.compile(".*\\.[0-9]+");
   private static final int ITEM_CHARS = 16;
@@ -47,7 +50,10 @@ public final class ItemHash {
             .substring(0, ITEM_CHARS);
   }
 
-  /** The item's parameters without newer type tags, so that an upgrade does not change its hash. */
+  /**
+   * The arguments of a loop item's job call, for hashing. Type information that newer releases add
+   * is removed, so that an upgrade does not change the hash.
+   */
   private static Map<String, String> itemParams(Action.JobCall job) {
     Values given = ValueNames.withoutVariables(Values.of(ActionCodec.arguments(job)));
     Values.Builder params = Values.NONE.edit();

@@ -12,7 +12,10 @@ public final class Lateness {
 
   private Lateness() {}
 
-  /** Like {@link Run#isLate}, but safe for a run whose message was replaced by a wait reason. */
+  /**
+   * Whether the run's message says that it is late. {@link Run#isLate} takes any message on a live
+   * run as lateness, which is wrong for a copy whose message explains what it waits for.
+   */
   public static boolean isReported(Run run) {
     return run.isLate() && run.message().startsWith(FrozenText.LATE);
   }

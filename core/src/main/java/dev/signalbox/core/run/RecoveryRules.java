@@ -9,7 +9,10 @@ import java.util.Optional;
 
 /** Rules for failures, rejected approvals and the retries that follow them. */
 public class RecoveryRules {
-  /** The ungranted approval inside a loop or nested job that must stop downstream tasks. */
+  /**
+   * Finds an approval inside this loop or nested job that was not granted, and so must keep
+   * downstream tasks from running.
+   */
   public Optional<String> missingApproval(Run run, int task) {
     return Rejections.stopping(run, task);
   }
@@ -24,7 +27,8 @@ public class RecoveryRules {
   }
 
   /**
-   * Applies a one-task job's timeout to its task, because such a job file has only one timeout.
+   * Applies a nested job's timeout to its task, if it has only one. A one-task job file has a
+   * single {@code timeout} key for both the job and the task.
    */
   public TaskSpec withJobTimeout(TaskSpec task, JobSpec job) {
     boolean applies =
