@@ -48,6 +48,7 @@ import java.util.stream.Stream;
 /**
  * {@code signalbox restore} and {@code signalbox cluster recover}. Each turns an offline data
  * directory into the only server of a new cluster. The exit codes are those of {@link Main}.
+ *
  * <p>The CLI lacks the libraries that read a backup, so it also starts this program to verify or
  * extract one. In place of {@code --data-dir}, it then passes {@code --verify-in DIR}, or {@code
  * --extract-to FILE} and optionally {@code --namespace}.

@@ -1,9 +1,5 @@
 package dev.signalbox.server;
 
-import java.util.List;
-import java.util.ArrayList;
-import dev.signalbox.server.extension.ApiExtension;
-import dev.signalbox.spi.Extensions;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.level.BuildVersion;
 import dev.signalbox.core.state.State;
@@ -16,6 +12,7 @@ import dev.signalbox.server.cluster.MembersService;
 import dev.signalbox.server.cluster.MembershipCheck;
 import dev.signalbox.server.cluster.OtherServers;
 import dev.signalbox.server.cluster.SignOff;
+import dev.signalbox.server.extension.ApiExtension;
 import dev.signalbox.server.ops.Operations;
 import dev.signalbox.server.platform.DataDir;
 import dev.signalbox.server.platform.ServerContext;
@@ -34,7 +31,6 @@ import dev.signalbox.server.raft.replica.StateApplier;
 import dev.signalbox.server.rpc.Gate;
 import dev.signalbox.server.rpc.OperationTable;
 import dev.signalbox.server.rpc.ServiceLimits;
-import dev.signalbox.server.rpc.SqlFlowJobIds;
 import dev.signalbox.server.security.Security;
 import dev.signalbox.server.security.ServerKeys;
 import dev.signalbox.server.security.identity.CredentialBroker;
@@ -58,7 +54,10 @@ import dev.signalbox.server.transport.Listeners;
 import dev.signalbox.server.transport.WebAddress;
 import dev.signalbox.server.worker.LocalWorker;
 import dev.signalbox.server.worker.session.WorkerCalls;
+import dev.signalbox.spi.Extensions;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
@@ -196,9 +195,12 @@ public final class Server implements AutoCloseable {
   }
 
   private void openExtensions(ApiExtension.Host host) throws IOException {
- for (ApiExtension extension : Extensions.all(ApiExtension.class)) { extensions.add(extension.open(host)); } }
+    for (ApiExtension extension : Extensions.all(ApiExtension.class)) {
+      extensions.add(extension.open(host));
+    }
+  }
 
- private <T extends AutoCloseable> T opened(String name, T resource) {
+  private <T extends AutoCloseable> T opened(String name, T resource) {
     context.closing().add(name, resource);
     return resource;
   }

@@ -37,13 +37,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * How a client verifies a server and identifies itself. A token or a CA implies TLS, so a token is
  * never sent in plaintext.
+ *
  * @param token the API token, or empty. It also identifies its cluster's CA, which is always
- * trusted
+ *     trusted
  * @param caCertificates PEM text; empty to trust the system's CAs
  * @param ofDataDir whether these credentials come from a server's data directory. The client then
- * requests the cluster-issued certificate, even if the server has another
+ *     requests the cluster-issued certificate, even if the server has another
  * @param loginTo the cluster to trust during a login, which needs TLS before it has a token: the
- * {@link Credential#cluster} of an earlier token, or empty. Null outside a login
+ *     {@link Credential#cluster} of an earlier token, or empty. Null outside a login
  */
 public record Credentials(
     String token, String caCertificates, boolean ofDataDir, @Nullable String loginTo) {

@@ -51,8 +51,9 @@ public final class Link implements AutoCloseable {
 
   /**
    * Creates a link that connects on first use.
+   *
    * @param notices receives one message each when the connection is lost, when it is restored, and
-   * when responses may be stale
+   *     when responses may be stale
    */
   public Link(Endpoint endpoint, Consumer<String> notices) {
     this(endpoint, notices, System::nanoTime);
@@ -67,7 +68,8 @@ public final class Link implements AutoCloseable {
     this.nextSearchNs = nanoTime.getAsLong();
   }
 
-  public <T> T call(RetryPeriod retryPeriod, Function<SignalboxGrpc.SignalboxBlockingStub, T> call) {
+  public <T> T call(
+      RetryPeriod retryPeriod, Function<SignalboxGrpc.SignalboxBlockingStub, T> call) {
     return call(retryPeriod, CALL_TIME, call);
   }
 

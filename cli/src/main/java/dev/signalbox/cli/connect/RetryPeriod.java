@@ -4,6 +4,7 @@ import java.time.Duration;
 
 /**
  * How long a call is retried while the server is unreachable.
+ *
  * @param beforeFirst applies until the link's first response
  * @param after applies once the server has responded
  */

@@ -14,6 +14,7 @@ import java.util.Map;
 /**
  * Skips duplicate results when an attempt takes over the previous attempt's running pods and
  * replays their output from the start.
+ *
  * <p>Only needed for runs that were submitted to an earlier release, or before an upgrade was
  * finalized. For other runs, the server removes the duplicates.
  */

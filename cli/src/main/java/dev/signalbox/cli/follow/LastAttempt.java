@@ -33,6 +33,7 @@ final class LastAttempt extends ResultFilter {
 
   /**
    * Creates the filter.
+   *
    * @param attemptsMax the maximum number of attempts, by task
    */
   LastAttempt(Results results, Map<String, Integer> attemptsMax) {

@@ -29,6 +29,7 @@ final class LogLines {
 
   /**
    * Creates a writer.
+   *
    * @param allToErr whether all lines go to stderr, to keep stdout free for other output
    */
   LogLines(Screen screen, boolean prefixed, int prefixWidth, boolean allToErr) {

@@ -42,6 +42,7 @@ public final class LogSelection {
 
   /**
    * Selects the log lines to print.
+   *
    * @param filter the task, attempt, stream and search text, all optional
    * @param tail how many final lines to print for each task
    */
@@ -78,6 +79,7 @@ public final class LogSelection {
 
   /**
    * Prints the logs, and returns false if any are lost or damaged.
+   *
    * @param refresh fetches the run's current state
    */
   public boolean print(Supplier<Run> refresh) {

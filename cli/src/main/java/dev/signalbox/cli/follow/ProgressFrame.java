@@ -24,6 +24,7 @@ final class ProgressFrame {
 
   /**
    * Renders one frame.
+   *
    * @param columns the terminal's width
    * @param linesMax the frame's maximum height
    * @param beat increases by one with each redraw

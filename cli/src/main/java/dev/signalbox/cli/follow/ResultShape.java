@@ -14,10 +14,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * How results are shown.
+ *
  * @param limit the maximum rows per result
  * @param typing whether values always match their column's declared type
  * @param attemptsMax how many attempts each task may have; empty for a single program without
- * retries
+ *     retries
  * @param pictures the directory to save pictures in
  */
 public record ResultShape(

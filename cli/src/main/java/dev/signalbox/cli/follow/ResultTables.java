@@ -49,6 +49,7 @@ final class ResultTables implements Results {
 
   /**
    * Creates a printer.
+   *
    * @param limit the maximum rows shown per result
    */
   ResultTables(Screen screen, boolean prefixed, long limit, StatementEnds ends) {

@@ -16,6 +16,7 @@ final class RunProgress {
 
   /**
    * A task's last known state.
+   *
    * @param since when it entered that state
    * @param startedAt when it first ran, or the epoch
    * @param attempt the latest attempt, from 1; 0 before the first

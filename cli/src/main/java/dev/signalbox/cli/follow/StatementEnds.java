@@ -26,6 +26,7 @@ final class StatementEnds {
 
   /**
    * A summary of consecutive successful statements.
+   *
    * @param last the last statement's number
    * @param rows how many rows they changed
    */
@@ -51,6 +52,7 @@ final class StatementEnds {
 
   /**
    * Reports the end of a statement.
+   *
    * @param shown whether its result was shown, in which case a success needs no line
    */
   void show(Response response, boolean shown) {

@@ -28,6 +28,7 @@ public final class LauncherStarter implements ServerStarter {
 
   /**
    * Creates a starter.
+   *
    * @param launcher the absolute path of bin/signalbox, or empty
    */
   public LauncherStarter(String launcher, Map<String, String> environment) {

@@ -16,6 +16,7 @@ import java.util.function.Consumer;
 
 /**
  * The endpoint of a data directory's local server, which is started on demand.
+ *
  * <p>This class takes no lock, because the server locks the directory. If several servers start at
  * once, one survives, and all clients find its address.
  */
@@ -33,6 +34,7 @@ public final class LocalServer implements Endpoint {
 
   /**
    * Creates the endpoint for a data directory.
+   *
    * @param notices receives a message if the server is slow to start
    */
   public LocalServer(Path dataDir, ServerStarter starter, Consumer<String> notices) {

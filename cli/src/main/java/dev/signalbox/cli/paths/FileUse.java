@@ -13,6 +13,7 @@ import java.util.regex.Pattern;
 /**
  * The paths that a task appears to read and write, as spelled in its text. Written paths are
  * excluded from {@code reads}.
+ *
  * @param databases files that SQL attaches
  */
 public record FileUse(Set<String> reads, Set<String> writes, Set<String> databases) {

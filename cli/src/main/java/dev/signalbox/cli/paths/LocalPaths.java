@@ -41,6 +41,7 @@ public final class LocalPaths {
 
   /**
    * Creates a checker.
+   *
    * @param directory the base of the job's relative paths
    * @param assets the files that are sent, by path
    * @param hasJobFile whether warnings suggest job file keys instead of command-line options

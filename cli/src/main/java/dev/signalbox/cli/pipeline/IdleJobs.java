@@ -12,11 +12,12 @@ final class IdleJobs {
 
   /**
    * Returns copies of the jobs whose schedules start no runs.
+   *
    * @param started the job that the test submits itself, which also loses its dataset trigger; or
-   * empty
+   *     empty
    * @param scheduled whether to replace each schedule with one that never fires, instead of
-   * removing it. The job then keeps its time zone, and inherits the data interval of a run whose
-   * task starts it
+   *     removing it. The job then keeps its time zone, and inherits the data interval of a run
+   *     whose task starts it
    */
   static List<JobDefinition> of(List<JobDefinition> jobs, String started, boolean scheduled) {
     return jobs.stream().map(job -> of(job, started, scheduled)).toList();

@@ -13,6 +13,7 @@ import java.util.function.Supplier;
 
 /**
  * What a test can observe of a run, with stubbed or real tasks.
+ *
  * @param tasks the task states by name
  * @param order the tasks in the order in which their attempts started
  * @param values the task outputs by task

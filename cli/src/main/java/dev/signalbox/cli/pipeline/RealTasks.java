@@ -69,6 +69,7 @@ final class RealTasks {
 
   /**
    * Visits the job's tasks recursively.
+   *
    * @param outer the names of the enclosing nested jobs and loops
    */
   private void visit(JobSpec job, String prefix, List<String> outer, int depth) {

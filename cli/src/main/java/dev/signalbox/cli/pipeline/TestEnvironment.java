@@ -28,6 +28,7 @@ public record TestEnvironment(
 
   /**
    * Defines the test's variables, secrets and data sources in each job's namespace.
+   *
    * @param used the data sources of unstubbed tasks, before variables are substituted
    * @param caller the CLI's environment variables
    */

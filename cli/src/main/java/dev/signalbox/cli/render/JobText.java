@@ -98,6 +98,7 @@ public final class JobText {
   /**
    * Formats the job table. A terminal gets the main columns. Piped output gets all, with new ones
    * last, because scripts may read them by position.
+   *
    * @param lastRuns each job's latest run, by job name
    */
   public String list(List<KeptJob> jobs, Map<String, Run> lastRuns) {

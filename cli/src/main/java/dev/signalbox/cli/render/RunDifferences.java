@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 public final class RunDifferences {
   /**
    * One property of both runs.
+   *
    * @param path the property, such as {@code tasks.load.exit}
    * @param left the first run's value; empty if it has none
    * @param right the second run's value

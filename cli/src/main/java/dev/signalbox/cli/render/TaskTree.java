@@ -14,6 +14,7 @@ import java.util.Set;
 final class TaskTree {
   /**
    * A task's line.
+   *
    * @param label the task's name, prefixed with the tree's branches
    * @param also the task's other dependencies, without transitive ones
    */
@@ -34,6 +35,7 @@ final class TaskTree {
 
   /**
    * Returns the tree's lines in display order.
+   *
    * @param needs each task's dependencies, which must have no cycle
    */
   static List<Line> of(Map<String, List<String>> needs) {

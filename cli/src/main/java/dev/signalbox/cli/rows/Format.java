@@ -21,6 +21,7 @@ public enum Format {
 
   /**
    * Creates the writer for this format.
+   *
    * @param typing whether values always match their column's declared type
    */
   public RowFormat writer(OutputStream out, ArrowStream.Typing typing) {

@@ -14,6 +14,7 @@ public interface RowFormat {
 
   /**
    * Writes rows of the current result, encoded as {@link FrameCodec#unpackRows} expects.
+   *
    * @param rowsMax the maximum number of rows to write
    * @return the number of rows in the batch
    */

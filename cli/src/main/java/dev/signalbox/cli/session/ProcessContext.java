@@ -10,6 +10,7 @@ import java.util.Map;
 
 /**
  * Everything that a command may use from its process.
+ *
  * @param environment the environment variables
  * @param directory the absolute working directory
  * @param input standard input

@@ -52,6 +52,7 @@ public final class UiLinks {
   /**
    * The UI's URL, with a final slash. Empty if the server reports none, or one that is unsafe to
    * pass to a browser.
+   *
    * @param reached the gRPC address at which the server has responded
    */
   public static Optional<String> root(ServerInfo info, InetSocketAddress reached) {

@@ -5,6 +5,7 @@ import java.util.Locale;
 
 /**
  * A meta-command, which the prompt handles instead of the database.
+ *
  * @param name the command's name without its prefix
  * @param argument empty if there is none
  */

@@ -7,6 +7,7 @@ import java.util.List;
 public interface SqlRunner {
   /**
    * Runs statements in order until one fails, and shows their results.
+   *
    * @return whether all succeeded
    */
   boolean run(List<String> statements);

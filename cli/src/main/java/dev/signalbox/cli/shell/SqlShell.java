@@ -40,6 +40,7 @@ public final class SqlShell {
 
   /**
    * Runs the prompt on the process's terminal until the user quits.
+   *
    * @param name the data source's name, shown in the prompt
    * @param history the history file
    * @throws IOException if the terminal cannot be used

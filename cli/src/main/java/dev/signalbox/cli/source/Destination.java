@@ -17,6 +17,7 @@ import java.util.Optional;
 
 /**
  * Describes whether this machine's paths are valid on the cluster that receives a job.
+ *
  * @param seesFiles whether the server runs on this machine
  * @param worker that server's id if the cluster has other machines too, or else empty
  * @param hasDefaultDatabase whether tasks on the default database run on this machine

@@ -33,6 +33,7 @@ final class GitIgnore {
 
   /**
    * Creates a matcher.
+   *
    * @param root a real path; it is never ignored itself
    * @param top the highest directory whose rules apply; null if none do
    * @param overrides patterns relative to the root, which take precedence over all files

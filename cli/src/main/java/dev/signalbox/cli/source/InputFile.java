@@ -162,6 +162,7 @@ public final class InputFile {
 
   /**
    * Compiles a Python file.
+   *
    * @param job the job to select; empty for all
    */
   private static InputFile ofPython(ProcessContext context, String file, String job) {

@@ -239,7 +239,8 @@ public final class JobFiles {
 
   private static String formatProblems(List<String> problems) {
     int more = problems.size() - PROBLEMS_SHOWN;
-    String shown = String.join("\n", problems.subList(0, Math.min(problems.size(), PROBLEMS_SHOWN)));
+    String shown =
+        String.join("\n", problems.subList(0, Math.min(problems.size(), PROBLEMS_SHOWN)));
     return more > 0 ? shown + "\nand " + more + " more problems; nothing was changed" : shown;
   }
 

@@ -74,6 +74,7 @@ final class JobUpload {
 
   /**
    * Warns about files that the job may not find.
+   *
    * @param file the job file as the user named it; empty for a command or a SQL program
    */
   void warn(JobSpec job, AssetFiles assets, String file) {

@@ -39,6 +39,7 @@ public final class SingleTask {
 
   /**
    * Creates the submission.
+   *
    * @param directory the base of the task's relative paths
    */
   public SingleTask(
@@ -54,6 +55,7 @@ public final class SingleTask {
 
   /**
    * Adds the task to the request.
+   *
    * @param named files to send with the task, relative to its directory
    */
   public void addTo(RunRequest.Builder request, List<String> named) {

@@ -21,6 +21,7 @@ public final class SafeText {
 
   /**
    * Escapes the text and colours it.
+   *
    * @param colour a method of {@link Style}
    */
   public static SafeText of(String text, UnaryOperator<String> colour) {

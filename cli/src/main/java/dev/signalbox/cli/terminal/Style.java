@@ -2,6 +2,7 @@ package dev.signalbox.cli.terminal;
 
 /**
  * Applies ANSI colours if they are enabled.
+ *
  * @param on whether escape sequences may be written
  */
 public record Style(boolean on) {

@@ -9,6 +9,7 @@ import java.util.Optional;
 
 /**
  * Standard output and error. Text is always UTF-8.
+ *
  * @param size the window's size, queried on demand
  * @param colours whether colours are enabled
  */

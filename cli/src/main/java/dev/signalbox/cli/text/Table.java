@@ -77,6 +77,7 @@ public final class Table {
 
   /**
    * Renders the table.
+   *
    * @param width the available width; 0 for unlimited
    * @param headColour the colour of the headers and the line below them
    */

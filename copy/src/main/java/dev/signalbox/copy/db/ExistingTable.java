@@ -14,6 +14,7 @@ import java.util.regex.Pattern;
 
 /**
  * What a copy must know about a table before it replaces its rows.
+ *
  * @param marked whether a copy created the table
  * @param plain whether column names, column types and {@code companions} fully define the table
  * @param dependents whether a view, an index or a trigger may refer to its columns

@@ -21,6 +21,7 @@ import java.util.stream.IntStream;
 
 /**
  * A column of an existing table.
+ *
  * @param typeName the database's name for the type
  * @param limit the maximum length of text, or the number of fractional-second digits
  * @param declaration the type as written in CREATE TABLE

@@ -19,6 +19,7 @@ import org.dhatim.fastexcel.reader.CellRangeAddress;
 
 /**
  * A sheet's metadata.
+ *
  * @param uncalculated whether a program wrote the formulas, with 0 in place of their values
  * @param merged the merged ranges that span several rows, by their first row, from 1
  */

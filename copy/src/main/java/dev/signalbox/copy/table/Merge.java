@@ -52,6 +52,7 @@ final class Merge {
 
   /**
    * Prepares a merge.
+   *
    * @param types for each column, its types in the source and in the table
    */
   Merge(

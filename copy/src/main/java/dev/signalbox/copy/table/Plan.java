@@ -4,9 +4,10 @@ import java.util.List;
 
 /**
  * How rows are loaded into a table.
+ *
  * @param statements SQL that prepares the table before the rows are written
  * @param needsAllRows whether all rows must be read first, because the statements cannot be undone
- * or would block the source
+ *     or would block the source
  * @param notes messages to log after the commit
  */
 record Plan(Route route, List<String> statements, boolean needsAllRows, List<String> notes) {

@@ -112,6 +112,7 @@ final class Planner {
 
   /**
    * Plans the load.
+   *
    * @param unfit the table's columns that cannot hold all values
    */
   Plan plan(List<SourceColumn> result, Set<String> unfit) {

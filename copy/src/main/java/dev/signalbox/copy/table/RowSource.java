@@ -17,6 +17,7 @@ public interface RowSource {
 
   /**
    * The columns, with types that hold all values so far.
+   *
    * @param product the kind of database in which a table may be created
    * @param grows whether later copies add rows to that table
    */

@@ -62,6 +62,7 @@ final class ExactQuery {
 
   /**
    * Prepares the query.
+   *
    * @param offsets whether MySQL's TIMESTAMP values get their zone offset
    */
   ExactQuery(Session source, String query, boolean offsets) throws SQLException {
@@ -127,6 +128,7 @@ final class ExactQuery {
 
   /**
    * Runs the query.
+   *
    * @param withoutOutputs removes the task output columns from the result
    */
   void run(UnaryOperator<Rows> withoutOutputs, Reader reader) throws SQLException, IOException {

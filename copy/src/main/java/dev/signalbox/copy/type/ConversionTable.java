@@ -37,6 +37,7 @@ final class ConversionTable {
 
   /**
    * A conversion rule.
+   *
    * @param condition text for the reference page on which values are stored, and how
    */
   record Entry(TargetKind to, List<SourceKind> from, Rule rule, String condition) {}

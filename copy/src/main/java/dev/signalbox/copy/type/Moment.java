@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A date or a timestamp. It has its own fast ISO 8601 parser, because a copy reads millions.
+ *
  * @param offset null for a local time
  */
 record Moment(LocalDateTime local, @Nullable ZoneOffset offset) {

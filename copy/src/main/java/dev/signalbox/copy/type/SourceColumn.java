@@ -8,6 +8,7 @@ import dev.signalbox.rows.output.TypeId;
 
 /**
  * A column of the rows that are copied.
+ *
  * @param typeName the source's name for the type
  * @param type a type that holds all values read so far
  * @param declaration overrides the type's usual declaration in a new table; may be empty

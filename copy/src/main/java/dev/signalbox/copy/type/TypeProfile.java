@@ -139,6 +139,7 @@ public final class TypeProfile {
   /**
    * Returns a SQL type for a new decimal column, if one suits the values better than the inferred
    * type.
+   *
    * @param grows whether later copies add rows to the table
    */
   public Optional<String> declaration(Product product, boolean grows) {

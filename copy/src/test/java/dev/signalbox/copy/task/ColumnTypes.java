@@ -20,6 +20,7 @@ import java.util.stream.Stream;
 final class ColumnTypes {
   /**
    * A column type with sample values.
+   *
    * @param read SQL that gives the text of a {@link Datum} for the column {@code #}
    * @param values SQL literals
    */

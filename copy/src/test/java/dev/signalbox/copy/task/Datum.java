@@ -27,6 +27,7 @@ import java.util.stream.IntStream;
 
 /**
  * A value and its kind, read with the database's own driver, independently of the code under test.
+ *
  * @param text for a date or an instant, ISO 8601 or seconds since 1970; for bytes, hexadecimal
  */
 record Datum(Meaning meaning, String text) {

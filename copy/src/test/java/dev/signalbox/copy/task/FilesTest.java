@@ -92,7 +92,8 @@ class FilesTest {
           a.tsv => k\tn/'Big' deal\t1 => ['k VARCHAR, n BIGINT'] ['\\'Big\\' deal',1]
           a.jsonl => {'id':1,'zip':'10115'}//{'id':2,'tags':[1.50],'on':true} => ['id BIGINT, zip VARCHAR, tags JSON, on BOOLEAN'] [1,'10115',null,null] [2,null,[1.50],true]
           """)
-  void newTableGetsTypesInferredFromTheText(String file, String text, String table) throws Exception {
+  void newTableGetsTypesInferredFromTheText(String file, String text, String table)
+      throws Exception {
     assertThat(load(file, text)).isEqualTo(table);
   }
 

@@ -19,6 +19,7 @@ import java.util.stream.Collectors;
 /**
  * Former values of secrets that running tasks may still have. They stay in the state, encrypted, so
  * that a worker that takes over such a task can mask them in its output.
+ *
  * <p>Each secret has one {@link Kind#RETIRED_SECRET} with a line for each former value, oldest
  * first: the next unused fencing token when the value was replaced, a space, and the encrypted
  * value. Only an attempt with a lower fencing token can have that value.
@@ -47,6 +48,7 @@ public final class RetiredSecrets {
   /**
    * Computes what to store when a secret is set or deleted. This also removes the former values of
    * any secret that no task needs any more.
+   *
    * @param text the secret's new encrypted value; empty if it is deleted
    * @return the entries that change; one with an empty text is to be removed
    */

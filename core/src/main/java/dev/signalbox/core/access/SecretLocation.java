@@ -9,6 +9,7 @@ import java.util.regex.Pattern;
 /**
  * The location of a secret in an external store: {@code STORE:PATH#FIELD}. It is stored in place of
  * an encrypted value.
+ *
  * @param field empty for the whole value
  */
 public record SecretLocation(String store, String path, String field) {

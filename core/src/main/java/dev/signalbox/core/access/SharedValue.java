@@ -8,6 +8,7 @@ import java.util.Optional;
 
 /**
  * A value that all jobs of a namespace may use.
+ *
  * @param name the full name, with the namespace
  * @param text the value; for a secret, its encrypted form or its {@link SecretLocation}
  * @param author who last set it, as reported by the client

@@ -16,6 +16,7 @@ import java.util.TreeMap;
 /**
  * How a task connects to its data source. It is built from the namespace's stored data source. A
  * server then resolves it, by applying its own configuration and decrypting secrets.
+ *
  * @param url may be a name or encrypted until resolved; empty if the task has no data source
  * @param password the name of its secret until resolved
  * @param policyEntries names or URL schemes, one of which the namespace's policy must allow

@@ -8,10 +8,11 @@ import java.util.Optional;
 
 /**
  * A data source that belongs to a namespace. No field contains a line break.
+ *
  * @param url without a password
  * @param passwordSecret a secret of the same namespace; empty for none
  * @param byClusterAdmin whether a cluster admin set it. Policies trust its name only then, because
- * a team could point an allowed name at any URL
+ *     a team could point an allowed name at any URL
  */
 public record StoredSource(String url, String user, String passwordSecret, boolean byClusterAdmin) {
   /** Finds a data source in the namespace. Qualified names cannot reach another namespace. */

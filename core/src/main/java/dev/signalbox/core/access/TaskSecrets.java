@@ -22,12 +22,14 @@ import java.util.TreeMap;
 
 /**
  * The secrets that a task uses, as of its start.
+ *
  * @param namespace where they are looked up
  * @param values by unqualified name, without missing secrets. They are encrypted while part of the
- * state. Former values, kept only for masking, are under {@code NAME~1}, {@code NAME~2} and so on
+ *     state. Former values, kept only for masking, are under {@code NAME~1}, {@code NAME~2} and so
+ *     on
  * @param source the task's data source; for a TO RUN container, that of its SQL program
  * @param target the data source that a SQL task copies into. Only servers run SQL, so separate
- * workers do not get it
+ *     workers do not get it
  */
 public record TaskSecrets(
     String namespace, Map<String, String> values, SourceLogin source, SourceLogin target) {

@@ -42,6 +42,7 @@ public sealed interface ValueCommand extends Command {
 
   /**
    * Replaces the ciphertext of a secret, or of its former values, after a key rotation.
+   *
    * @param version the version that was read; if the value has changed since, nothing happens
    */
   record ReencryptValue(SharedValue.Kind kind, String name, String version, String text)

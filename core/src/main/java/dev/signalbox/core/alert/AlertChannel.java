@@ -9,6 +9,7 @@ import java.util.List;
 
 /**
  * The rules for which alerts a channel receives. Its destination is configured on each server.
+ *
  * @param on the events reported for jobs that do not name this channel
  * @param namespaces whose jobs are reported without naming this channel; {@link #ALL} for all
  * @param everyRun whether runs of unregistered jobs are reported too

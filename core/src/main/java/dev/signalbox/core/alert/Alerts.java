@@ -128,6 +128,7 @@ public final class Alerts {
 
   /**
    * Records the end of a run that will not be retried.
+   *
    * @param nowMs the current log entry's time
    */
   public Alerts ended(Run run, JobRegistry jobs, long nowMs, AlertRules rules) {
@@ -181,6 +182,7 @@ public final class Alerts {
 
   /**
    * Records that a task is waiting for approval. Requires {@link Feature#APPROVALS}.
+   *
    * @param detail the question, and the command that answers it
    */
   public Alerts approval(Run run, String detail, JobRegistry jobs, long nowMs, long clockMs) {
@@ -333,6 +335,7 @@ public final class Alerts {
 
   /**
    * Records a delivery attempt.
+   *
    * @param number the message's number; nothing changes if another message is pending by now
    * @param error why delivery failed; empty on success
    */
@@ -341,7 +344,9 @@ public final class Alerts {
         box ->
             !box.channel().name().equals(channel) || box.owed().number() != number || number == 0
                 ? box
-                : error.isEmpty() ? box.delivered(clockMs) : box.failed(error, rules.isRejection(error)));
+                : error.isEmpty()
+                    ? box.delivered(clockMs)
+                    : box.failed(error, rules.isRejection(error)));
   }
 
   private Alerts changed(UnaryOperator<Outbox> change) {

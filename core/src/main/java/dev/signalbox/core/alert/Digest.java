@@ -8,8 +8,9 @@ import java.util.List;
 /**
  * The content of one alert message: the count of each kind of incident, and the first few
  * incidents.
+ *
  * @param number the log entry time at which it was finalized, unique per channel; 0 while it is
- * open
+ *     open
  * @param sinceMs the log entry time of its first incident
  * @param counts by the ordinals of {@link AlertEvent}
  */

@@ -2,6 +2,7 @@ package dev.signalbox.core.alert;
 
 /**
  * A series of failed runs of a job.
+ *
  * @param group separates a job's failures by concurrency key or backfill; may be empty
  * @param sinceMs when the first run failed, wall time
  * @param runs how many have failed since

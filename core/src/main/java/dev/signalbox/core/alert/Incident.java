@@ -5,6 +5,7 @@ import dev.signalbox.core.registry.JobMetadata;
 
 /**
  * An occurrence that an alert reports.
+ *
  * @param job empty if it is about a server
  * @param run the run's number; 0 if it has not begun
  * @param timeMs wall time, in milliseconds since 1970

@@ -3,6 +3,7 @@ package dev.signalbox.core.alert;
 /**
  * A channel's pending alerts. A message is closed before it is sent, and stays unchanged until it
  * is delivered, so retries are identical. New incidents go into the next message.
+ *
  * @param gathering the next message, which is still open
  * @param owed the message to send now; empty if there is none
  * @param closedMs when the last message was closed, in log entry time

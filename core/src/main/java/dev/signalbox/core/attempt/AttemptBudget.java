@@ -38,7 +38,8 @@ final class AttemptBudget {
             ? Optional.empty()
             : ownerOfNewState(state, run, task)
                 .flatMap(
-                    name -> state.budget().rejection(name, Outcome.VALUES_BYTES_MAX, Purpose.GROWTH));
+                    name ->
+                        state.budget().rejection(name, Outcome.VALUES_BYTES_MAX, Purpose.GROWTH));
     return stores.or(() -> state.budget().rejection(job, RunSize.ATTEMPT_BYTES, Purpose.PROGRESS));
   }
 

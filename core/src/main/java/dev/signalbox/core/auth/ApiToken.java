@@ -8,6 +8,7 @@ import java.util.Locale;
 
 /**
  * The stored record of a token.
+ *
  * @param hash see {@link Credential#hash}
  * @param createdBy the creator's name; for a session, {@link SsoProvider#id}
  * @param expiresMs wall time; 0 for never
@@ -42,6 +43,7 @@ public record ApiToken(
 
   /**
    * The identity behind a token.
+   *
    * @param groups a session's groups, as the identity provider reported them
    */
   public record Holder(Use use, String name, Grants grants, List<String> groups) {

@@ -27,6 +27,7 @@ public record IdentityIssuer(String url, long lifetimeMs, long rotateEveryMs, Ke
 
   /**
    * An RSA key pair.
+   *
    * @param publicKey as a JSON Web Key
    * @param sealedPrivateKey encrypted with the key for secrets; empty once it is retired
    * @param retiredMs when the key stopped signing; 0 until then
@@ -44,6 +45,7 @@ public record IdentityIssuer(String url, long lifetimeMs, long rotateEveryMs, Ke
   /**
    * The issuer's signing keys. The next key is published a whole rotation before it signs, so that
    * verifiers with a cached or exported key set already know it.
+   *
    * @param rotatedMs when the current key started to sign
    */
   public record Keys(Key current, Key next, List<Key> retired, long rotatedMs) {

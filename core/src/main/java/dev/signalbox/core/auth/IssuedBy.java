@@ -6,6 +6,7 @@ import dev.signalbox.core.level.Feature;
 /**
  * Records that a token, a node or a server's bootstrap files (its CA and join secrets) use a new
  * CA. It is written only while a former CA is still trusted.
+ *
  * @param key the id of a token or node, or the result of {@link #bootstrapOf}
  * @param ca the hash of the CA's public key, as in {@link Credential#cluster}
  */

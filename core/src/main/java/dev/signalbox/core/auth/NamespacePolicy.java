@@ -13,6 +13,7 @@ import java.util.Optional;
 /**
  * The OS user that runs a namespace's tasks, and what they may use. {@link #ANY} in a list allows
  * everything.
+ *
  * @param namespace {@link Grants#EVERY} for the default policy
  * @param user an account's name, UID, UID:GID or {@link #SERVER}; empty if nothing may run
  * @param mounts host directories and volumes, each optionally followed by {@code :ro}

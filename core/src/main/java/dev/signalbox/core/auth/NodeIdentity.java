@@ -4,6 +4,7 @@ import dev.signalbox.core.codec.ByteWriter;
 
 /**
  * A server or worker that has joined. Its certificates are valid only with {@code publicKey}.
+ *
  * @param publicKey in Base64
  * @param expiresMs when a worker's latest certificate expires; 0 for a server
  */

@@ -236,6 +236,7 @@ public final class PolicyCheck {
 
   /**
    * Finds the policy's innermost directory or volume that allows a mount.
+   *
    * @param exact excludes subdirectories, for machines on which symlinks cannot be checked
    */
   public static Optional<String> mountRoot(NamespacePolicy policy, String mount, boolean exact) {

@@ -9,6 +9,7 @@ import java.util.List;
 
 /**
  * A namespace's limits on cluster resources. A limit of 0 means unlimited.
+ *
  * @param tasksMax tasks that occupy a worker slot
  * @param runsMax queued and running runs
  * @param workers labels of the workers that the namespace may use; empty for all

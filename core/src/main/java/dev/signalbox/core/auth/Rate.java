@@ -7,6 +7,7 @@ import java.util.regex.Pattern;
 
 /**
  * A rate limit in calls per period, all of which may come in one burst.
+ *
  * @param count 0 for no limit
  */
 public record Rate(int count, Period period) {

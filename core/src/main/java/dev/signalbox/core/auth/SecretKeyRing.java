@@ -9,6 +9,7 @@ import java.util.TreeMap;
 /**
  * The keys that encrypt secrets after a rotation. Generation 0 is the cluster's key, which is not
  * stored here.
+ *
  * @param generation the newest key's generation
  * @param envelopes all keys encrypted for each server, by that server's public key
  */

@@ -6,6 +6,7 @@ import java.util.List;
 
 /**
  * The cluster's OpenID Connect provider.
+ *
  * @param id recorded as the creator of each session; changing it invalidates all sessions
  * @param publicUrl where browsers reach the cluster, without a final slash; may be empty
  */

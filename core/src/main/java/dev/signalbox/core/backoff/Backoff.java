@@ -17,6 +17,7 @@ public final class Backoff {
 
   /**
    * Creates a backoff.
+   *
    * @param random supplies values from 0 to 1, usually {@code Math::random}
    */
   public Backoff(long firstMs, long maxMs, DoubleSupplier random) {

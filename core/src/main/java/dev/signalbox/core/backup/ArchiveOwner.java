@@ -8,6 +8,7 @@ import dev.signalbox.core.setting.Setting;
  * Identifies one cluster's directory in the object storage bucket that holds archived data. A
  * cluster restored from a backup may run beside its original, so it reads the original's directory
  * but never writes to it.
+ *
  * @param id the directory's name
  * @param inherited whether it belongs to a cluster that this one was restored from
  */

@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 
 /**
  * Tracks each namespace's memory in the replicated state, and how much more it may add.
+ *
  * <p>A namespace may use four fifths of what the others leave of the cluster's budget, so one
  * namespace can use most of it but never all. The figures are derived from the state, and are the
  * same after a restore. Other threads may read them, but may miss the latest change.

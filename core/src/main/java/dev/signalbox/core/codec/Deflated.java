@@ -35,6 +35,7 @@ public final class Deflated {
 
   /**
    * Reads what {@link #write} wrote.
+   *
    * @throws MalformedException if the block is invalid or inflates to more than {@code bytesMax}
    */
   public static ByteReader read(ByteReader in, int bytesMax) {

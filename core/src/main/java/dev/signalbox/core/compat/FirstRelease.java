@@ -27,7 +27,7 @@ public final class FirstRelease {
   static Submission withoutSqlOptions(Submission submission) {
     boolean drops =
         submission.spec().tasks().stream()
-                .anyMatch(task -> task.action() instanceof Action.Sql sql && sql.hasOptions());
+            .anyMatch(task -> task.action() instanceof Action.Sql sql && sql.hasOptions());
     return drops ? map(submission, FirstRelease::plainSql) : submission;
   }
 

@@ -57,10 +57,7 @@ public record LevelRules(
           new OldLimits.Level4(),
           new LimitRules());
   private static final List<StoredTexts> TEXTS =
-      List.of(
-          new OldTexts(),
-          new OldTexts(),
-          new StoredTexts());
+      List.of(new OldTexts(), new OldTexts(), new StoredTexts());
   private static final List<AdmissionRules> ADMISSION =
       List.of(
           new OldAdmission.Level3(), // Level 1 uses Level3: only Level2 drops SQL options.
@@ -84,10 +81,7 @@ public record LevelRules(
           new ReadinessRules());
   private static final List<AlertRules> ALERTS =
       List.of(
-          new OldAlerts.Level2(),
-          new OldAlerts.Level2(),
-          new OldAlerts.Level3(),
-          new AlertRules());
+          new OldAlerts.Level2(), new OldAlerts.Level2(), new OldAlerts.Level3(), new AlertRules());
   private static final List<AccessRules> ACCESS =
       List.of(
           new OldAccess.Level2(),

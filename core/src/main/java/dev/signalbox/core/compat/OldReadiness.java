@@ -115,14 +115,16 @@ final class OldReadiness {
       consumed.forEach(each -> unchanged.remove(each.dataset()));
       return consumed.stream()
           .flatMap(
-              each -> Stream.ofNullable(state.runs().get(each.updates().getLast().producer().run())))
+              each ->
+                  Stream.ofNullable(state.runs().get(each.updates().getLast().producer().run())))
           .anyMatch(
               run ->
                   IntStream.range(0, run.tasks().size())
                       .anyMatch(
                           task ->
                               !run.task(task).state().terminal()
-                                  && TaskDatasets.produces(run, task).anyMatch(unchanged::contains)));
+                                  && TaskDatasets.produces(run, task)
+                                      .anyMatch(unchanged::contains)));
     }
 
     /**

@@ -84,7 +84,10 @@ public final class RuleWarnings {
             || !task.fanOut().over().isEmpty();
     return Optional.of(task)
         .filter(_ -> readsTypes)
-        .flatMap(_ -> results(task, run.resolver(index, LevelRules.at(FeatureLevel.L4).common().values())))
+        .flatMap(
+            _ ->
+                results(
+                    task, run.resolver(index, LevelRules.at(FeatureLevel.L4).common().values())))
         .filter(old -> !Optional.of(old).equals(results(task, run.resolver(index))))
         .map(old -> describe(task, old.isEmpty(), run.task(index).state() == TaskState.SKIPPED));
   }

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A request to record a dataset update.
+ *
  * @param dataset includes the namespace, except in a {@link DatasetReport}
  * @param window null means no window or, in a {@link DatasetReport}, the task's window
  */

@@ -4,6 +4,7 @@ import java.util.function.Predicate;
 
 /**
  * Why one input of a job is not ready for a time window.
+ *
  * @param dataset the input dataset; empty if the input is a job
  * @param job the awaited job; empty if a dataset has no data
  * @param run that job's active or failed run, or 0

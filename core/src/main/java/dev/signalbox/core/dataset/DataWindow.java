@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The non-empty time interval of the data that an update or a run covers.
+ *
  * <p>Two windows of a day or longer are compared by local date, so daily jobs match even if they
  * run at different times. Two windows between an hour and a day long are compared by hour. Other
  * pairs are compared exactly.
@@ -113,6 +114,7 @@ public record DataWindow(Tick tick) {
 
   /**
    * Parses a user's window. Returns empty if both arguments are empty.
+   *
    * @throws IllegalArgumentException with a message for users
    */
   public static Optional<DataWindow> parse(String start, String end) {

@@ -7,6 +7,7 @@ import java.util.function.Function;
 
 /**
  * A dataset that has been updated.
+ *
  * @param updates the latest ones, oldest first
  * @param freshMs the time of the last update, ignoring updates of windows older than the newest
  */

@@ -78,7 +78,9 @@ public final class DatasetDecisions {
           : Step.rejected(Decision.Reason.REQUEST_CONFLICT, id);
     }
     if (!id.isEmpty()
-        && state.requests().full(id, request.content().dataset(), state.timeMs(), state.rules().limits())) {
+        && state
+            .requests()
+            .full(id, request.content().dataset(), state.timeMs(), state.rules().limits())) {
       return Step.rejected(Decision.Reason.TOO_MANY_REQUESTS, Integer.toString(Requests.COUNT_MAX));
     }
     var producer = new DatasetUpdate.Producer(0, "", "", request.author(), id, false);
@@ -132,6 +134,7 @@ public final class DatasetDecisions {
   /**
    * Records updates of the datasets that an ended task produces. Skips those in {@code report}, the
    * last attempt's own report, because {@link #reported} handles them.
+   *
    * @return the names of the updated datasets, without a namespace
    */
   public static List<String> taskEnded(

@@ -27,6 +27,7 @@ public sealed interface DatasetRequest {
 
   /**
    * Starts the job's runs that are blocked because an upstream run has failed.
+   *
    * @param window the data window whose runs start; null for all windows
    * @param force also start the runs that wait for missing data or for unfinished runs
    */
@@ -35,6 +36,7 @@ public sealed interface DatasetRequest {
 
   /**
    * Records the leader's progress in finding the periods that a job's schedule skips.
+   *
    * @param afterMs the previous position of the search
    * @param untilMs the new position of the search
    */

@@ -56,7 +56,9 @@ public final class DatasetTriggers {
     // processes only one window would consume those updates too.
     Optional<Match> ready =
         Match.withoutWindow(job, inbox)
-            .filter(match -> isReleased(inbox, match) || state.readinessRules().isReady(step, job, match));
+            .filter(
+                match ->
+                    isReleased(inbox, match) || state.readinessRules().isReady(step, job, match));
     List<Inbox.Entry> setAside = new ArrayList<>();
     for (Iterator<Inbox.Entry> open = inbox.open().iterator();
         ready.isEmpty() && open.hasNext(); ) {
@@ -65,7 +67,8 @@ public final class DatasetTriggers {
       if (liveRunFor(state, inbox, match).isPresent()) {
         continue;
       }
-      if (entry.status() == Inbox.Status.RELEASED || state.readinessRules().isReady(step, job, match)) {
+      if (entry.status() == Inbox.Status.RELEASED
+          || state.readinessRules().isReady(step, job, match)) {
         ready = Optional.of(match);
       } else if (state.readinessRules().tracksWork()) {
         setAside.add(

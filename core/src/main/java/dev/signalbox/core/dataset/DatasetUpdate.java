@@ -23,6 +23,7 @@ public record DatasetUpdate(Announcement content, long number, long timeMs, Prod
 
   /**
    * The source of an update: a task of a run, or an external caller with its request id.
+   *
    * @param run 0 for an external caller
    * @param backfill whether the run is part of a backfill, or was triggered by one
    */

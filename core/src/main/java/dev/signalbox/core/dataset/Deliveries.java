@@ -17,6 +17,7 @@ final class Deliveries {
 
   /**
    * Delivers the update to its consumers.
+   *
    * @param run null for an external update
    * @param before the dataset's windows before the update
    */

@@ -6,6 +6,7 @@ import dev.signalbox.core.job.FullName;
 
 /**
  * A job's limit on the age of a dataset.
+ *
  * @param name the dataset's name
  * @param sinceMs the wall time of the last update or, without one, of when the limit was set
  */

@@ -90,9 +90,7 @@ public final class FreshnessAlerts {
               + limit.name()
               + state
                   .lineage()
-                  .producedBy(
-                      limit.name(),
-                      state.readinessRules().visibleTo(limit.job()))
+                  .producedBy(limit.name(), state.readinessRules().visibleTo(limit.job()))
               + ", has not been updated for "
               + Spans.text(limit.maxAgeMs()));
     }

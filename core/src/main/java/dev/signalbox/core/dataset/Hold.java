@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A run's unfinished write to a dataset. Consumers of the same window wait for it.
+ *
  * @param dataset empty if this stands for the whole run, which {@code after.jobs} waits for
  * @param triggers whether the run's updates start other jobs
  * @param sinceUpdate the number of the dataset's last update when the run last made progress, or -1

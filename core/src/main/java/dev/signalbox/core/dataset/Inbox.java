@@ -10,8 +10,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A job's pending dataset updates, and the runs that updates have triggered. Immutable.
+ *
  * <p>An entry that cannot start its run is not rechecked until something changes near its window.
  * So the cost of an update does not depend on how many windows are pending.
+ *
  * @param name the job's name
  * @param due whether the trigger may be able to start a run
  * @param notice why an update was last ignored or dropped; may be empty
@@ -50,6 +52,7 @@ public record Inbox(
 
   /**
    * The pending updates of one dataset and window.
+   *
    * @param order the arrival sequence number
    * @param heldWindow the window of the entry's run, while it is {@link Status#HELD}
    */

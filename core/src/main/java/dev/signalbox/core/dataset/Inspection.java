@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 
 /**
  * An attempt's outcome after its data checks are evaluated.
+ *
  * @param observations the row counts, columns and check results from a check or copy task
  */
 public record Inspection(Outcome outcome, List<Observation> observations) {

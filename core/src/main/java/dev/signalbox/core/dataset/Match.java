@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A candidate run for a job's pending dataset updates.
+ *
  * @param window null if the updates have none
  * @param need the part of the job's trigger that applies
  * @param absent the datasets in {@code need} that have no data for the run

@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 
 /**
  * The metadata and check results that one attempt reports for a dataset.
+ *
  * @param dataset the name without a namespace
  * @param description empty if unknown, as is {@code columns}
  * @param rows the dataset's total row count, or -1
@@ -26,6 +27,7 @@ public record Observation(
 
   /**
    * What dbt reports about building a table.
+   *
    * @param inputs the datasets that the table was built from
    * @param durationMs the build's duration; -1 if it is not known
    * @param loadedMs the wall time of a source table's newest row, or -1

@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 /**
  * The times that a producer's schedule has no window for, such as weekends. The leader computes
  * them around the windows that the job has updated, because {@code core} does not evaluate cron.
+ *
  * @param name the job's name
  * @param unitMs the precision with which the job's windows are compared
  * @param fromMs where the search started

@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The merged updates of one dataset and window that a job has not consumed.
+ *
  * @param window null if the updates have none, or the job ignores windows
  * @param updates the latest updates, oldest first; empty if the namespace's budget was full
  * @param count includes updates that are not in the list

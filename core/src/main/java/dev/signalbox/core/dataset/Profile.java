@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The metadata and measurements that tasks have reported for a dataset.
+ *
  * @param schema the latest known description, columns, inputs and load time
  * @param history the latest row counts and check results, oldest first
  */

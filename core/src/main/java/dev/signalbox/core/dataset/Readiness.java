@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides whether a job's inputs are ready for a time window. Each input must cover the window, and
  * no run that changes it for that window may be active, pending or failed halfway.
+ *
  * <p>Runs upstream of a triggered producer count too, because they will trigger it. If the consumer
  * or a producing run has no window, a steady stream of runs could block forever. Such a run
  * therefore blocks only until the dataset's next update, unless the inputs would be inconsistent
@@ -395,7 +396,9 @@ public final class Readiness {
   private Optional<Blocker> ofPreviousRun() {
     Plan plan = state.plans().get(consumer).orElseThrow();
     boolean failed = !state.plans().isLastRunLive(plan);
-    return state.scheduleRules().lacksLast(plan)
+    return state
+        .scheduleRules()
+        .lacksLast(plan)
         .map(
             text ->
                 new Blocker(

@@ -6,6 +6,7 @@ import dev.signalbox.core.job.DatasetUse;
 
 /**
  * The datasets that the runs of one version of a registered job have reported at run time.
+ *
  * @param name the job's name
  */
 public record ReportedUse(String name, int version, DatasetUse use) implements DatasetRecord {

@@ -36,6 +36,7 @@ public final class TriggerWindows {
 
   /**
    * The windows of the job's dataset-triggered runs in the range, sorted by time. Thread-safe.
+   *
    * @param planned the upstream jobs' scheduled times, which add windows that have no data yet
    */
   public static List<Tick> between(

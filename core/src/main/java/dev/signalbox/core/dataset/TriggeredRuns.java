@@ -8,8 +8,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The runs that a job's dataset trigger has started.
+ *
  * @param started the live runs, and the latest unsuccessful ones whose windows have not succeeded
- * since
+ *     since
  * @param windows the windows of all triggered runs, since feature level 5
  */
 public record TriggeredRuns(List<Started> started, Coverage windows) {

@@ -36,6 +36,7 @@ public final class Wakeups {
 
   /**
    * A changed time range.
+   *
    * @param incomplete whether to also recheck pending updates that wait for missing data
    */
   private record Change(DataWindow.Range times, boolean incomplete) {

@@ -388,6 +388,7 @@ public enum ErrorCode {
 
   /**
    * Parses the code of a stored or received message. Within a process, use {@link Coded}.
+   *
    * @return empty if there is no code, or only a later release knows it
    */
   public static Optional<ErrorCode> parse(@Nullable String message) {

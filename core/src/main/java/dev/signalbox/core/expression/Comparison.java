@@ -117,7 +117,7 @@ record Comparison(TypedValue left, TypedValue right) {
 
   private boolean hasStructure() {
     return Stream.of(left, right)
-            .anyMatch(side -> side.type() == ValueType.JSON && side.isStructure());
+        .anyMatch(side -> side.type() == ValueType.JSON && side.isStructure());
   }
 
   private boolean hasDuration() {

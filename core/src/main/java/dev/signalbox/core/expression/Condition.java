@@ -117,7 +117,10 @@ public sealed interface Condition {
 
   default boolean holds(Resolver names) throws ExpressionException {
     String text = value(names).text();
-    return names.scope().rules().truth(text)
+    return names
+        .scope()
+        .rules()
+        .truth(text)
         .orElseThrow(
             () -> new ExpressionException(Quoting.quote(text) + " is neither true nor false"));
   }

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The content of a reference's braces, such as {@code params.day:-2026-01-01 | add 1d}.
+ *
  * @param path a value's name, followed by any fields
  * @param fallback replaces a missing, null or empty value; null if the value is required
  */

@@ -70,6 +70,7 @@ public final class JobParameters {
   /**
    * Describes the first bad parameter in a task's call of the job. Values with references are not
    * checked.
+   *
    * @param inheritsWindow whether the job gets the caller's scheduled time and window
    */
   public static Optional<String> problem(

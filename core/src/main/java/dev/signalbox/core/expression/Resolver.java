@@ -111,7 +111,9 @@ public final class Resolver {
   }
 
   /** The action with each reference replaced, including those to these secrets. */
-  public Action action(Action action, Map<String, String> secrets) throws ExpressionException { return new Pass(secrets).in(action::map); }
+  public Action action(Action action, Map<String, String> secrets) throws ExpressionException {
+    return new Pass(secrets).in(action::map);
+  }
 
   /** The task with each reference replaced, except those to secrets. */
   public TaskSpec task(TaskSpec task) throws ExpressionException {

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The values that the references of one task or event can read.
+ *
  * @param values keyed by their {@link ValueNames}
  * @param declared the parameters that have a type
  * @param zone the time zone of the run's schedule; null without one, or if its offset is fixed
@@ -24,7 +25,9 @@ public record Scope(
   }
 
   Optional<TypedValue> find(String name) {
-    return values.find(name).map(value -> new TypedValue(value.text(), rules.typeOf(this, name, value.type())));
+    return values
+        .find(name)
+        .map(value -> new TypedValue(value.text(), rules.typeOf(this, name, value.type())));
   }
 
   Optional<Parameter.Type> declaration(String name) {

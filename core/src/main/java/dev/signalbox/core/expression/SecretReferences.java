@@ -32,7 +32,10 @@ public final class SecretReferences {
   /** The secrets that the task refers to, without the namespace. */
   public static Set<String> names(TaskSpec task) {
     Set<String> names = new TreeSet<>(files(task).values());
-    task.env().values().forEach(value -> namesIn(value).forEach(names::add)); if (task.action() instanceof Action.Extension own) { own.texts().forEach(value -> namesIn(value).forEach(names::add)); }
+    task.env().values().forEach(value -> namesIn(value).forEach(names::add));
+    if (task.action() instanceof Action.Extension own) {
+      own.texts().forEach(value -> namesIn(value).forEach(names::add));
+    }
     return names;
   }
 
@@ -54,7 +57,10 @@ public final class SecretReferences {
   public static boolean areExposed(TaskSpec task) {
     // Other OS users can read a process's command line. The targets of copy tasks and the settings
     // of extension tasks never appear there, so secrets in them are not exposed.
-boolean hidden = task.action() instanceof Action.Extension || task.action() instanceof Action.Copy || task.action() instanceof Action.Loop;
+    boolean hidden =
+        task.action() instanceof Action.Extension
+            || task.action() instanceof Action.Copy
+            || task.action() instanceof Action.Loop;
     return namesIn(task.workdir()).findAny().isPresent()
         || (!hidden
             && task.action().texts().stream()

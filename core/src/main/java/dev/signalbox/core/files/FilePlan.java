@@ -16,11 +16,12 @@ import java.util.function.Predicate;
 /**
  * Tells a worker which files to fetch before a task and to collect after it. Artifacts are the
  * files that tasks pass to each other.
+ *
  * @param inputs the artifacts that the task receives; a later one may overwrite an earlier one
  * @param inPlace whether all inputs were written in the task's own directory on its own worker
  * @param upstream all upstream tasks with artifacts, whether or not this task receives them
  * @param outputNames the task outputs that later tasks read; if such an output's value names a
- * file, that file becomes an artifact
+ *     file, that file becomes an artifact
  */
 public record FilePlan(
     List<Artifact> inputs,

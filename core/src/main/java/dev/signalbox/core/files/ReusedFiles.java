@@ -18,6 +18,7 @@ import java.util.TreeMap;
  * Files that a task of an earlier run left in a persistent working directory, and that a retry
  * reuses. A file modified between {@code fromMs} and {@code toMs} was probably overwritten by an
  * unrelated run.
+ *
  * @param path a declared artifact, or else the value of a task output
  * @param fromMs when the earlier run ended
  * @param toMs when the retry was submitted

@@ -28,10 +28,11 @@ import java.util.stream.IntStream;
 /**
  * Describes a persistent working directory, which other tasks and runs may also write to. The
  * worker uses this to ensure that a task sees the same files as it would on a machine of its own.
+ *
  * @param assetsIn the job file's directory, if the task runs where its assets (the files submitted
- * with the job) were read from; else empty
+ *     with the job) were read from; else empty
  * @param assetsListed whether the job file names its assets by path, so that a missing file must
- * have been deleted. Assets whose content is in the job file never existed on disk.
+ *     have been deleted. Assets whose content is in the job file never existed on disk.
  * @param sequential whether the run is one chain of tasks, so that no tasks run in parallel
  * @param rivals parallel tasks that may overwrite an artifact which this task receives
  */
@@ -46,8 +47,9 @@ public record SharedDirectory(
   /**
    * A parallel {@code task} that declares the same output path as the upstream task {@code
    * producer}, and so may overwrite its files.
+   *
    * @param sameJob whether both are the same task in different calls of nested jobs, so that they
-   * also write the same file names within a directory
+   *     also write the same file names within a directory
    */
   public record Rival(String pattern, String producer, String task, boolean sameJob) {}
 

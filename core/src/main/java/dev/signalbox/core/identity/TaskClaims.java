@@ -13,6 +13,7 @@ import java.util.TreeMap;
 /**
  * The claims of an attempt's identity token. Anyone who may run tasks in a namespace can give an ad
  * hoc run any name, so only a run that began as a registered job gets a job's identity.
+ *
  * @param subject the claim {@code sub}, which is the only one that AWS and Azure can match
  * @param claims the non-standard claims. All are strings, which every verifier can match.
  */

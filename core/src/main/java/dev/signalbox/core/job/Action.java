@@ -159,12 +159,13 @@ public sealed interface Action {
 
   /**
    * SQL statements that run in order.
+   *
    * @param datasource a name or URL
    * @param setup statements that run first, and whose results are not shown
    * @param parallel accepted for compatibility; has no effect
    * @param retryStatement the task's retries repeat a failed read-only statement, never the program
    * @param modelSource where statements such as TO TRAIN store models and results; empty for {@code
-   * datasource}
+   *     datasource}
    */
   record Sql(
       String text,
@@ -341,8 +342,9 @@ public sealed interface Action {
 
   /**
    * Calls another registered job by adding its tasks to the current run.
+   *
    * @param values the call's arguments; once the tasks are added, all parameters and variables of
-   * the called job
+   *     the called job
    * @param version the job version whose tasks were added; 0 until then
    * @param assets the files of that version
    */
@@ -474,8 +476,9 @@ public sealed interface Action {
 
   /**
    * The placeholder for an expanded loop. It has no attempts, and ends when its item tasks do.
+   *
    * @param itemOptions the options that encode the items' action, which are also stored for the
-   * loop
+   *     loop
    */
   record Loop(Map<TaskOption<?>, Object> itemOptions) implements Action {
     @Override

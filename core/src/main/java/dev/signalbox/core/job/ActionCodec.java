@@ -37,7 +37,8 @@ public final class ActionCodec {
   private static final int DATASET_WAIT = 11;
   private static final int CHECKS = 12;
   private static final int AWAITED_JOB = 13;
-  private static final int DATASET_WAIT_AT = 14; private static final int EXTENSION = 15;
+  private static final int DATASET_WAIT_AT = 14;
+  private static final int EXTENSION = 15;
 
   private static final List<TaskOption<?>> KIND_OPTIONS =
       List.of(TaskOption.DETACHED, TaskOption.APPROVAL, TaskOption.PYTHON, TaskOption.COPY);
@@ -59,8 +60,9 @@ public final class ActionCodec {
         out.u8(COMMAND).strings(argv, argv.size());
       }
       case Action.Script(String text) -> out.u8(SCRIPT).string(text);
-      case Action.Extension own -> out.uses(Feature.TASK_TYPES).u8(EXTENSION).string(own.kind()).map(own.settings());
-case Action.Sql sql -> writeSql(sql, out);
+      case Action.Extension own ->
+          out.uses(Feature.TASK_TYPES).u8(EXTENSION).string(own.kind()).map(own.settings());
+      case Action.Sql sql -> writeSql(sql, out);
       case Action.Copy copy -> writeSql(copy.sql(), out);
       case Action.Checks own ->
           out.uses(Feature.CHECKS)
@@ -161,7 +163,7 @@ case Action.Sql sql -> writeSql(sql, out);
               .into(TaskOption.COPY.valueIn(options));
       case CHECKS -> new Action.Checks(in.string(), in.string(), in.list(Check::read));
       case EXTENSION -> new Action.Extension(in.word(), in.map());
-case FAKE -> new Action.Fake(in.string());
+      case FAKE -> new Action.Fake(in.string());
       case JOB, JOB_WITH_ASSETS -> {
         var job =
             new Action.NestedJob(
@@ -243,7 +245,9 @@ case FAKE -> new Action.Fake(in.string());
   public static Collection<String> storedTexts(Action action) {
     return switch (action) {
       case Action.JobCall job -> arguments(job).values();
-      case Action.Wait wait -> fields(wait).values(); case Action.Extension own -> Stream.concat(own.settings().keySet().stream(), own.texts().stream()).toList();
+      case Action.Wait wait -> fields(wait).values();
+      case Action.Extension own ->
+          Stream.concat(own.settings().keySet().stream(), own.texts().stream()).toList();
       case Action.Database database -> database.target().texts();
       case Action.Loop loop -> Stream.concat(Stream.of("true"), loop.texts().stream()).toList();
       default -> command(action).orElseGet(action::texts);

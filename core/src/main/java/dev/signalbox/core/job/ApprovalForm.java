@@ -10,6 +10,7 @@ import java.util.Optional;
 
 /**
  * Who may answer an approval, and what they enter.
+ *
  * @param by roles, or {@code group:NAME} and {@code user:NAME}; empty for the default
  * @param inputs the form's fields, which become the task's outputs
  * @param defaults the default values of the optional inputs

@@ -7,8 +7,9 @@ import java.util.List;
 
 /**
  * The output files that one task passes to downstream tasks.
+ *
  * @param depth 1, plus the greatest depth among the artifacts upstream of the task. Sorting by it
- * puts each artifact after those of upstream tasks.
+ *     puts each artifact after those of upstream tasks.
  */
 public record Artifact(String task, int depth, Blob archive) {
   public static void write(List<Artifact> artifacts, ByteWriter out) {

@@ -10,6 +10,7 @@ import java.util.regex.Pattern;
 
 /**
  * A data quality check on a table that a task has written.
+ *
  * @param table the name as written in SQL
  * @param dataset the dataset that records the result, without a namespace
  * @param where a SQL condition that selects the rows; empty for all

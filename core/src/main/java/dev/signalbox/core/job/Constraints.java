@@ -9,6 +9,7 @@ import java.util.Optional;
 
 /**
  * Limits on a parameter's values. An empty string means no limit.
+ *
  * @param min the minimum number or date; for other types, the minimum length
  * @param max the maximum value or length
  * @param pattern a {@link BoundedRegex} for the value, or for each item of a list

@@ -7,6 +7,7 @@ import java.util.regex.Pattern;
 
 /**
  * The container that a task runs in. A 0 or empty field uses the image's or worker's default.
+ *
  * @param image the name, with tag or digest; empty for no container
  * @param pull when the image is fetched from its registry
  * @param entrypoint a program and arguments that precede the task's command

@@ -10,6 +10,7 @@ import java.util.stream.IntStream;
 
 /**
  * Exit codes that get special handling.
+ *
  * @param skip codes that mark the task as skipped
  * @param noRetry codes that fail the task without further attempts
  * @param retryAfterMs by code, a delay that replaces that of the retry policy

@@ -8,8 +8,9 @@ import java.util.TreeMap;
 
 /**
  * A for-each loop. The task is expanded into one task per item, and then represents them all.
+ *
  * @param over the source of the items: {@code params.NAME}, or {@code tasks.TASK.NAME} for a task
- * output; empty if {@code items} lists them
+ *     output; empty if {@code items} lists them
  * @param items the literal items
  * @param atMost the maximum number of concurrent item tasks; 0 is unlimited
  * @param of after expansion, the loop task's name; set on the item tasks and on the loop task
@@ -57,6 +58,7 @@ public record FanOut(String over, List<String> items, int atMost, String of) {
 
   /**
    * Creates one task per item.
+   *
    * @param taken the task names in use; the new names are added
    */
   public static List<TaskSpec> tasks(TaskSpec task, List<String> items, Set<String> taken) {
@@ -67,7 +69,8 @@ public record FanOut(String over, List<String> items, int atMost, String of) {
         name = task.name() + "." + number;
       }
       TaskSpec copy = task(task, name, item);
-      expanded.add(task.get(TaskOption.EXPRESSIONS) ? copy.with(TaskOption.ITEM, List.of(item)) : copy);
+      expanded.add(
+          task.get(TaskOption.EXPRESSIONS) ? copy.with(TaskOption.ITEM, List.of(item)) : copy);
     }
     return expanded;
   }

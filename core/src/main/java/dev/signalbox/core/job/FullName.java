@@ -35,6 +35,7 @@ public final class FullName {
 
   /**
    * Resolves a name against a namespace. A name with a slash already has its own namespace.
+   *
    * @param written the user's input; an invalid name stays invalid
    */
   public static String in(String namespace, String written) {
@@ -69,6 +70,7 @@ public final class FullName {
 
   /**
    * Whether a full name matches a filter.
+   *
    * @param filter a full name; a namespace and a slash, to match all its names; or empty for all
    */
   public static boolean matches(String filter, String fullName) {

@@ -6,6 +6,7 @@ import java.util.stream.Stream;
 
 /**
  * One immutable version of a job. {@code SpecCheck} validates it as a whole.
+ *
  * @param name the job's {@link FullName}
  * @param params the parameter defaults
  * @param queue the full name of the job's queue

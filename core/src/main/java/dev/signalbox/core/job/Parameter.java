@@ -19,6 +19,7 @@ import java.util.OptionalLong;
 
 /**
  * The declaration of a job parameter, apart from its default. Without a default, it is required.
+ *
  * @param type the type of its values
  * @param choices the allowed values; empty allows any
  * @param help a description for users

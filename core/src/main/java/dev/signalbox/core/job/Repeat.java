@@ -5,6 +5,7 @@ import dev.signalbox.core.codec.ByteWriter;
 
 /**
  * Runs a task again after each success, until a condition holds.
+ *
  * @param until the condition; empty for a task that runs once
  * @param everyMs the delay before each repetition
  * @param atMost the maximum number of successful attempts

@@ -2,6 +2,7 @@ package dev.signalbox.core.job;
 
 /**
  * Operating system limits for an attempt. A 0 or empty field inherits the worker's setting.
+ *
  * @param memoryBytes address space of each process; for SQL, the database engine's memory limit
  * @param cpuSeconds processor time of each process
  * @param openFiles descriptors of each process

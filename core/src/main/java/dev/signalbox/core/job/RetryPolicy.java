@@ -27,6 +27,7 @@ public record RetryPolicy(
 
   /**
    * The delay before the next attempt.
+   *
    * @param failed attempts that have ended so far, 1 or more
    * @param random a value from 0 to 1 for the jitter
    */

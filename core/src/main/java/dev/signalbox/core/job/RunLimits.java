@@ -2,8 +2,9 @@ package dev.signalbox.core.job;
 
 /**
  * A job's limit on concurrent runs, and the times after which a run is late.
+ *
  * @param key the concurrency key, which may refer to parameters such as {@code ${params.customer}}.
- * The limit applies per resolved key; if empty, to the whole job
+ *     The limit applies per resolved key; if empty, to the whole job
  * @param atMost the maximum number of concurrent runs; 0 is no limit
  * @param whenFull what happens to a new run at the limit
  * @param expectedMs the expected maximum duration from the run's start; 0 if unset

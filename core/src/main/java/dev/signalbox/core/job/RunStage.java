@@ -9,6 +9,7 @@ import java.util.Optional;
  * The part of a SQL program that one task runs. A program with {@code TO RUN} statements, which run
  * containers, becomes a chain of tasks. Each SQL task gets the whole text, and its stage in an
  * environment variable.
+ *
  * @param runs the number of TO RUN statements before this stage
  */
 public record RunStage(Kind kind, int runs) {

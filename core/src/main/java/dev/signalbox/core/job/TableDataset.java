@@ -22,6 +22,7 @@ public final class TableDataset {
   /**
    * The table's dataset name. Empty for an in-memory database, a URL that may hold a password, or a
    * name that is only known at run time.
+   *
    * @param source the data source as written in the job, before variables are replaced
    * @param table the unquoted parts of the table name, joined by dots
    */

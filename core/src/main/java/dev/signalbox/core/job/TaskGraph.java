@@ -30,6 +30,7 @@ public final class TaskGraph extends AbstractList<TaskSpec> implements RandomAcc
 
   /**
    * The cached indexes.
+   *
    * @param places task indexes by name
    * @param dependents for each task index, the indexes of the tasks that depend on it
    */

@@ -200,6 +200,7 @@ public final class TaskOption<T> implements Comparable<TaskOption<?>> {
 
   /**
    * Creates an option and adds it to {@link #ALL}.
+   *
    * @param fallback the default, which is not stored and so can never change
    * @param size roughly the bytes that a value takes in the log
    */

@@ -11,6 +11,7 @@ import java.util.stream.Collectors;
 
 /**
  * When a task starts.
+ *
  * @param rules how its dependencies must end; all of these must hold
  * @param condition an additional condition in the syntax of {@code Condition.parse}, or empty
  */

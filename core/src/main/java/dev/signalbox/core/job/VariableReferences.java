@@ -52,6 +52,7 @@ public final class VariableReferences {
 
   /**
    * Adds the variables that a script or SQL program reads.
+   *
    * @param exact skips SQL strings such as 'vars.csv' that may be something else
    */
   public static void inAction(Action action, boolean exact, Set<String> names) {

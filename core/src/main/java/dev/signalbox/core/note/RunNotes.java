@@ -55,7 +55,8 @@ public final class RunNotes {
     if (adds == find(note.run(), note.id()).isPresent()) {
       return step.accepted();
     }
-    Optional<String> limit = adds ? exceededLimit(note, step.state().rules().limits()) : Optional.empty();
+    Optional<String> limit =
+        adds ? exceededLimit(note, step.state().rules().limits()) : Optional.empty();
     if (limit.isPresent()) {
       return Step.rejected(
           ErrorCode.NOTES_FULL, limit.get() + "; delete some with: signalbox note RUN --delete ID");

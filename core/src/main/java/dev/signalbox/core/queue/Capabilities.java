@@ -13,6 +13,7 @@ import java.util.TreeMap;
 
 /**
  * The results of a worker's capability checks.
+ *
  * @param results why the worker lacks each capability; an empty string for those that it has
  */
 public record Capabilities(SortedMap<Capability, String> results) {

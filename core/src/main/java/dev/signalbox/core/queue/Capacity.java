@@ -7,6 +7,7 @@ import dev.signalbox.core.job.Resources;
 
 /**
  * The capacity of a worker's machine.
+ *
  * @param resources the total for all attempts
  * @param stateBytes how much replicated state its server's heap can hold; 0 for a separate worker
  * @param enforcement describes how limits are enforced, such as {@code cgroup v2}

@@ -12,6 +12,7 @@ import java.util.List;
 
 /**
  * The slots of a concurrency limit, such as a pool, that a task occupies while it runs.
+ *
  * @param slots the size of the limit; 0 for a pool, whose size is a setting
  */
 public record Claim(Kind kind, String name, int weight, int slots) implements Comparable<Claim> {

@@ -13,6 +13,7 @@ import java.util.TreeSet;
 final class Demand {
   /**
    * The key of a ready queue.
+   *
    * @param queue the queue name for queued runs; empty for tasks of started runs
    */
   record QueueKey(String queue, String namespace) implements Comparable<QueueKey> {

@@ -37,10 +37,15 @@ public final class Labels {
 
   private Labels() {}
 
-  public static String ofTaskType(String type) { return TASK_TYPE + type; }
+  public static String ofTaskType(String type) {
+    return TASK_TYPE + type;
+  }
 
   public static List<String> taskTypes(List<String> labels) {
-    return labels.stream().filter(label -> label.startsWith(TASK_TYPE)).map(label -> label.substring(TASK_TYPE.length())).toList();
+    return labels.stream()
+        .filter(label -> label.startsWith(TASK_TYPE))
+        .map(label -> label.substring(TASK_TYPE.length()))
+        .toList();
   }
 
   public static List<String> withoutTaskTypes(List<String> labels) {
@@ -82,7 +87,9 @@ public final class Labels {
     if (isSql) {
       return Datasource.usesDefault(task) ? DEFAULT_DATABASE : SERVER;
     }
-    if (task.action() instanceof Action.Extension own) { return ofTaskType(own.kind()); }
-return task.action() instanceof Action.Fake ? SERVER : "";
+    if (task.action() instanceof Action.Extension own) {
+      return ofTaskType(own.kind());
+    }
+    return task.action() instanceof Action.Fake ? SERVER : "";
   }
 }

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses the next task to start, and its worker.
+ *
  * <p>Namespaces get a weighted fair share of each queue and of the worker slots, and are skipped at
  * their quota. Within a namespace, tasks of RUNNING runs come first, then higher priority. Of the
  * permitted workers with the labels and resources, the one with the most free slots wins. {@link
@@ -29,7 +30,8 @@ public final class Placement {
   }
 
   /** A task that could start next. */
-  private record Candidate(Demand.QueueKey queueKey, long ahead, Choice choice, List<Claim> claims) {
+  private record Candidate(
+      Demand.QueueKey queueKey, long ahead, Choice choice, List<Claim> claims) {
     /** Whether this candidate takes precedence over a competing one. */
     boolean before(@Nullable Candidate other) {
       if (other == null || ahead != other.ahead) {
@@ -95,7 +97,8 @@ public final class Placement {
   private static Collection<Candidate> candidates(ReadyQueues readyQueues, Workers able) {
     TreeMap<Demand.QueueKey, Candidate> next = new TreeMap<>();
     for (Candidate one : withinPools(readyQueues, heads(readyQueues, able))) {
-      Demand.QueueKey want = one.queueKey().begun() ? one.queueKey() : new Demand.QueueKey(one.queueKey().queue(), "");
+      Demand.QueueKey want =
+          one.queueKey().begun() ? one.queueKey() : new Demand.QueueKey(one.queueKey().queue(), "");
       next.merge(want, one, (before, now) -> now.before(before) ? now : before);
     }
     return next.values();
@@ -117,7 +120,8 @@ public final class Placement {
       reservations = reserved;
       for (var waiting : demand.byQueue().entrySet()) {
         Demand.QueueKey queueKey = waiting.getKey();
-        boolean hasRoom = queueKey.begun() ? demand.takesSlots() : readyQueues.hasRoom(queueKey.queue());
+        boolean hasRoom =
+            queueKey.begun() ? demand.takesSlots() : readyQueues.hasRoom(queueKey.queue());
         var head = new Reservations.Head(demand, queueKey, waiting.getValue().first());
         Predicate<WorkerSlots> unreserved = each -> reserved.holderOf(each, head).isEmpty();
         WorkerSlots own =

@@ -39,7 +39,13 @@ public sealed interface QueueCommand extends Command {
 
     /** This command without the fields that the feature level cannot store. */
     public RegisterWorker storableAt(FeatureLevel level) {
-      return level.has(Feature.TASK_TYPES) ? this : new RegisterWorker(worker, slots, Labels.withoutTaskTypes(labels), level.has(Feature.RESOURCES) ? capacity : Capacity.NONE);
+      return level.has(Feature.TASK_TYPES)
+          ? this
+          : new RegisterWorker(
+              worker,
+              slots,
+              Labels.withoutTaskTypes(labels),
+              level.has(Feature.RESOURCES) ? capacity : Capacity.NONE);
     }
 
     @Override

@@ -172,7 +172,8 @@ public final class QueueDecisions {
   }
 
   static Decision drain(Step<? extends QueueView> step, QueueCommand.DrainWorker drain) {
-    return change(step, step.state().readyQueues().policy().withDrained(drain.worker(), drain.drained()));
+    return change(
+        step, step.state().readyQueues().policy().withDrained(drain.worker(), drain.drained()));
   }
 
   static Decision setLease(Step<? extends QueueView> step, long leaseMs) {

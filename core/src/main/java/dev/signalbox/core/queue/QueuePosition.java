@@ -2,6 +2,7 @@ package dev.signalbox.core.queue;
 
 /**
  * A position in a ready queue: higher priority first, then submission order.
+ *
  * @param priority the run's priority, plus the task's if the position is for a task
  * @param run the run's number
  * @param task the task's index, or 0 if the whole run is queued

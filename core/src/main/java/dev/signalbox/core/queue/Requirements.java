@@ -13,6 +13,7 @@ import java.util.List;
 
 /**
  * What a task requires of a worker.
+ *
  * @param labels the required labels, sorted and comma-separated
  * @param slot whether the task takes a slot; wait tasks do not, since there may be thousands
  * @param claims the slots needed in pools and other concurrency limits

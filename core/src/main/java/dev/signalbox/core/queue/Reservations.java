@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Keeps a large task from starving behind small ones: a later task may start only if it leaves room
  * for earlier ones that wait for resources. Recomputed for each assignment.
+ *
  * <p>A waiting task reserves resources in its quota and on one fixed worker, so other workers stay
  * in use. It also reserves the last free slot of its queue, pool and task quota, because it would
  * lose its reservation if those filled up.
@@ -38,6 +39,7 @@ final class Reservations {
 
   /**
    * A task with a reservation.
+   *
    * @param fitting the workers that have its resources free
    * @param target the worker that it reserves; null while its quota or pool has no room
    */
@@ -59,7 +61,9 @@ final class Reservations {
     List<Head> heads = new ArrayList<>(0);
     for (Demand demand : readyQueues.demands()) {
       if (!demand.asked().resources().isEmpty() && demand.isEligible(readyQueues.pools())) {
-        demand.byQueue().forEach((queueKey, all) -> heads.add(new Head(demand, queueKey, all.first())));
+        demand
+            .byQueue()
+            .forEach((queueKey, all) -> heads.add(new Head(demand, queueKey, all.first())));
       }
     }
     heads.sort(Comparator.comparing(Head::position));
@@ -138,7 +142,8 @@ final class Reservations {
     return sharedPayers(first, next).stream()
         .anyMatch(
             payer ->
-                !bothFit(own, next.asked().resources(), name -> readyQueues.quotas().free(payer, name)));
+                !bothFit(
+                    own, next.asked().resources(), name -> readyQueues.quotas().free(payer, name)));
   }
 
   private static List<String> sharedPayers(Head first, Head next) {

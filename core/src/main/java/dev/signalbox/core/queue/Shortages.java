@@ -148,7 +148,8 @@ public record Shortages(ReadyQueues readyQueues) {
   public Optional<TaskRef> reservedFor(Run run, int task) {
     Demand demand = new Demand(Requirements.of(run, task));
     String namespace = Quotas.namespaceOf(run);
-    var queueKey = new Demand.QueueKey(run.state() == RunState.QUEUED ? run.spec().queue() : "", namespace);
+    var queueKey =
+        new Demand.QueueKey(run.state() == RunState.QUEUED ? run.spec().queue() : "", namespace);
     var head = new Reservations.Head(demand, queueKey, ReadyQueues.position(run, task));
     var reservations = new Reservations(readyQueues);
     List<Optional<Reservations.Head>> holders =

@@ -34,6 +34,7 @@ public final class StoredOutput {
 
   /**
    * The leader's report of which stored output remains after retention.
+   *
    * @param untilMs one-hour periods of output that ended by this time no longer count
    * @param retained each namespace's bytes from those periods that retention has kept
    */

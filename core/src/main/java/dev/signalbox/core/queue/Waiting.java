@@ -8,11 +8,13 @@ import java.util.TreeMap;
 
 /**
  * A QUEUED run.
+ *
  * @param place the run's position, which is that of its first task
  * @param queueKey the ready queue that it waits in
  * @param beginnings for each set of requirements, the first task that can start the run
  */
-record Waiting(QueuePosition place, Demand.QueueKey queueKey, Map<Requirements, QueuePosition> beginnings)
+record Waiting(
+    QueuePosition place, Demand.QueueKey queueKey, Map<Requirements, QueuePosition> beginnings)
     implements Comparable<Waiting> {
   static Waiting of(Run run) {
     return new Waiting(

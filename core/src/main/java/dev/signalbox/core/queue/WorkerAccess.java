@@ -99,6 +99,7 @@ public final class WorkerAccess {
 
   /**
    * Why the worker cannot take a task of the namespace.
+   *
    * @param engine how the task runs, such as {@code docker}; empty if it needs no engine
    */
   public Optional<String> obstacle(String namespace, String engine, WorkerSlots worker) {

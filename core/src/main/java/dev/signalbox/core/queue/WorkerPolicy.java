@@ -8,8 +8,9 @@ import java.util.TreeSet;
 
 /**
  * The worker settings that are replicated, so that they survive a change of leader.
+ *
  * @param drained sorted ids of the workers that get no new tasks. An id stays while its worker is
- * offline, so that a drain outlasts a reboot.
+ *     offline, so that a drain outlasts a reboot.
  * @param leaseMs the longest lease that a worker may still hold; 0 if no leader has recorded one
  */
 public record WorkerPolicy(List<String> drained, long leaseMs) {

@@ -5,6 +5,7 @@ import java.util.List;
 /**
  * A job's upstream jobs. A run waits until all their runs that are due within its window have
  * succeeded.
+ *
  * @param jobs the names of the upstream jobs
  * @param timeoutMs how long after its due time the waiting run fails; 0 is never
  */

@@ -77,6 +77,7 @@ public final class DatasetGraph {
   /**
    * Finds a cycle of jobs that trigger or wait for each other. A job's SQL may write the table that
    * triggers it, unless the job declares that table in {@code produces}.
+   *
    * @param needs further dependencies between jobs, which have no cycle of their own
    */
   Optional<List<String>> cycle(Map<String, List<String>> needs) {

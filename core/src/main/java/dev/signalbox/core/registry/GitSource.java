@@ -9,10 +9,11 @@ import java.util.Optional;
 
 /**
  * The git commit that a job version was deployed from.
+ *
  * @param sync the full name of the {@link GitSync} job that deployed it
  * @param run the number of that job's run
  * @param fence the fencing token of that run's attempt, which must be live when the change is
- * applied
+ *     applied
  * @param repository the sync's repository at that time; empty before feature level 5, like the ref
  */
 public record GitSource(

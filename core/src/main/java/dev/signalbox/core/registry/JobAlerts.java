@@ -5,6 +5,7 @@ import java.util.List;
 
 /**
  * A job's alert settings. They override the settings of the channels that they name.
+ *
  * @param on the events to alert on; empty mutes the job on these channels
  * @param to the channel names
  */

@@ -44,7 +44,8 @@ public final class JobCodec {
   private static final TaggedFields.Field WORKER = WORKER_FIELDS.field(1, Feature.FILES);
 
   private static final TaggedFields.Schema DEFINITION_FIELDS = new TaggedFields.Schema();
-  private static final TaggedFields.Field METADATA = DEFINITION_FIELDS.field(1, Feature.JOB_METADATA);
+  private static final TaggedFields.Field METADATA =
+      DEFINITION_FIELDS.field(1, Feature.JOB_METADATA);
   private static final TaggedFields.Field CALENDAR = DEFINITION_FIELDS.field(2, Feature.CALENDARS);
 
   private static final TaggedFields.Field DATASETS = DEFINITION_FIELDS.field(3, Feature.DATASETS);

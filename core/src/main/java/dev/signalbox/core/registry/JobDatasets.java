@@ -6,6 +6,7 @@ import java.util.List;
 
 /**
  * A job's dataset settings. All names include the namespace.
+ *
  * @param trigger the datasets whose updates start the job
  * @param byWindow whether the trigger matches updates by their windows
  * @param after the datasets that scheduled runs wait for

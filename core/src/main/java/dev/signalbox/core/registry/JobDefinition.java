@@ -4,6 +4,7 @@ import dev.signalbox.core.job.JobSpec;
 
 /**
  * A job to register: its parsed settings and their source text.
+ *
  * @param spec what its runs do
  * @param priority the priority of its runs, -100 to 100
  * @param schedule when it starts automatically

@@ -57,6 +57,7 @@ public final class JobRegistry implements JobLookup {
 
   /**
    * Secondary indexes, which are usually small.
+   *
    * @param needs the upstream jobs that each job waits for
    * @param runs the jobs that each job's tasks call
    * @param listening the jobs that events start

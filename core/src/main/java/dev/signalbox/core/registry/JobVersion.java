@@ -4,6 +4,7 @@ import dev.signalbox.core.job.Assets;
 
 /**
  * One version of a registered job.
+ *
  * @param number starts at 1
  * @param author the author's name, as given in the request
  * @param timeMs the leader's wall time of the change, in milliseconds since 1970

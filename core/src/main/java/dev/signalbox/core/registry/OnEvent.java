@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The event and the webhook that start a job.
+ *
  * @param event the event's name; empty if the job has none
  * @param condition a {@link Condition} on the fields of the event or webhook; may be empty
  */

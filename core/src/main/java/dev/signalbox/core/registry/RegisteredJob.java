@@ -13,6 +13,7 @@ import java.util.function.UnaryOperator;
 
 /**
  * An immutable registered job with its versions.
+ *
  * @param packed the spec for new runs
  * @param priority the priority of its runs
  * @param schedule when it starts automatically

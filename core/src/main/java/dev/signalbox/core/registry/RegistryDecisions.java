@@ -73,7 +73,11 @@ public final class RegistryDecisions {
   private static RegisteredJob changed(
       RegistryView state, JobDefinition definition, String author, GitSource source) {
     long ownBytes =
-        state.rules().limits().ownShare(state.budget().bytes(FullName.namespace(definition.spec().name()), StateKind.JOBS));
+        state
+            .rules()
+            .limits()
+            .ownShare(
+                state.budget().bytes(FullName.namespace(definition.spec().name()), StateKind.JOBS));
     return state.jobs().changed(definition, author, state.clockMs(), source, ownBytes);
   }
 

@@ -6,6 +6,7 @@ import java.util.List;
 /**
  * When a job starts automatically. A tick is a scheduled time; a library outside {@code core}
  * computes them.
+ *
  * @param cron cron expressions; empty if {@code everyMs} is set
  * @param everyMs a fixed interval between ticks, or 0
  * @param timezone the zone of the cron expressions, such as {@code Europe/Berlin}

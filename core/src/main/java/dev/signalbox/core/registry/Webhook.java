@@ -11,6 +11,7 @@ import java.util.Optional;
 /**
  * How another system's notifications start a job. Values are located by a JSON pointer into the
  * body, or by {@code header:NAME}.
+ *
  * @param secret the name of a secret in the job's namespace
  * @param header a further header that may have the token or signature, in lower case; may be empty
  * @param params where to find each parameter

@@ -2,6 +2,7 @@ package dev.signalbox.core.registry;
 
 /**
  * The interval of data that a run processes, relative to its scheduled time.
+ *
  * @param size the window's length
  * @param shift the offset applied to the window's end
  * @param truncate the unit to which the scheduled time is rounded down to get the unshifted end

@@ -9,6 +9,7 @@ public sealed interface RequestEvent extends Event {
   /**
    * The result of a request other than a run submission, such as a dataset update, was stored under
    * {@code key}, so that a duplicate request gets the same result.
+   *
    * @param subject the full name of the object that the request concerns
    */
   record RequestRecorded(String id, String key, String subject, long result, long bodyHash)

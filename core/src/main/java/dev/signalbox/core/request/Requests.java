@@ -1,6 +1,5 @@
 package dev.signalbox.core.request;
 
-import dev.signalbox.core.run.RunKind;
 import dev.signalbox.core.budget.LimitRules;
 import dev.signalbox.core.budget.StateBudget;
 import dev.signalbox.core.budget.StateKind;
@@ -10,6 +9,7 @@ import dev.signalbox.core.machine.Step;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunCodec;
 import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.run.RunKind;
 import dev.signalbox.core.run.Submission;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -30,8 +30,6 @@ public final class Requests {
 
   /** The request id prefix for a webhook delivery that is identified only by its body. */
   public static final String OF_WEBHOOK_BODY = "webhook-body-";
-
-
 
   /**
    * The most request ids in each of the two ring buffers. Further requests are rejected, because
@@ -97,8 +95,7 @@ public final class Requests {
   /** Whether the limit on request ids leaves no room for this request on the job or dataset. */
   public boolean full(String requestId, String fullName, long nowMs, LimitRules limits) {
     RequestRing ring = ring(requestId, limits);
-    long own =
-        limits.ownShare(budget.count(FullName.namespace(fullName), StateKind.REQUEST_IDS));
+    long own = limits.ownShare(budget.count(FullName.namespace(fullName), StateKind.REQUEST_IDS));
     return StateBudget.exceedsShared(own, ring.size() + 1L, COUNT_MAX) && !ring.anyOld(nowMs);
   }
 
@@ -191,6 +188,4 @@ public final class Requests {
   public static Optional<RunId> earlierRun(RequestView state, Submission submission) {
     return repeatedBy(state, submission).map(Entry::run);
   }
-
-
 }

@@ -20,6 +20,7 @@ import java.util.stream.Stream;
 /**
  * A retry of some child tasks, such as dbt models. Their parent task runs again, with a list of the
  * children to reuse or leave out.
+ *
  * @param chosen empty if the retry names no child
  * @param downstream whether to also run their downstream children and all unfinished ones
  */

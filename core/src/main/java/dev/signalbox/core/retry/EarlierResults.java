@@ -78,8 +78,9 @@ final class EarlierResults {
 
   /**
    * Collects the results of earlier runs.
+   *
    * @param runs the retried run. If it covers only part of its job, the runs that it retried
-   * follow, newest first. Empty if the new run is not a retry
+   *     follow, newest first. Empty if the new run is not a retry
    * @param next the job of the new run, whose task names this class uses
    */
   EarlierResults(List<Run> runs, JobSpec next, RunContext context) {
@@ -201,7 +202,8 @@ final class EarlierResults {
       return Optional.empty();
     }
     boolean itself =
-        context.rules().recoveryOf(run.taskSpec(task)).rechecksResults() && hasSkippedItself(run, task);
+        context.rules().recoveryOf(run.taskSpec(task)).rechecksResults()
+            && hasSkippedItself(run, task);
     return Optional.of(itself ? Reuse.Kind.SKIPPED_ITSELF : Reuse.Kind.SKIPPED);
   }
 

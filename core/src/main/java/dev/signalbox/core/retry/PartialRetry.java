@@ -291,7 +291,8 @@ public final class PartialRetry {
     List<Artifact> inherited =
         Artifacts.upstreamOf(run, run.spec().indexOf(task.name())).stream()
             .filter(
-                artifact -> !again.contains(artifact.task()) && !reexpanded.contains(artifact.task()))
+                artifact ->
+                    !again.contains(artifact.task()) && !reexpanded.contains(artifact.task()))
             .toList();
     return task.withFiles(task.files().withInherited(inherited));
   }

@@ -25,6 +25,7 @@ import java.util.Set;
  * A retry that is ready to be submitted. A task that runs again starts from the values that it had
  * stored before the original run, such as the old watermark. An earlier approval or skipped outcome
  * is reused only if the task's inputs are unchanged.
+ *
  * @param conflict why another retry of the same run forbids this one; empty if none does
  */
 public record PlannedRetry(Submission submission, Plan plan, String conflict) {
@@ -41,7 +42,9 @@ public record PlannedRetry(Submission submission, Plan plan, String conflict) {
       TaskStates states) {
     Submission resolved = next.withVariables(context.variablesOf(next));
     Run base =
-        context.rules().recovery().considersOtherRetries() ? family.base(resolved, selection) : family.retried();
+        context.rules().recovery().considersOtherRetries()
+            ? family.base(resolved, selection)
+            : family.retried();
     var earlier =
         new EarlierResults(
             base.id().equals(family.retried().id()) ? family.chain() : List.of(base),

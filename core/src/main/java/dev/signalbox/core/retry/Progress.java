@@ -29,6 +29,7 @@ record Progress(
     RetryFamily family, Run base, RetryPlanner.Trial trial, RunContext context, TaskStates states) {
   /**
    * Returns the retry with the earlier runs' saved progress attached.
+   *
    * @param formerNames gives a task's name in the run that the retry continues
    */
   Submission addTo(
@@ -91,6 +92,7 @@ record Progress(
    * omits downstream tasks, which would never get the data if the watermark advanced past it.
    * Retries of failed runs are exempt, because the failure stays unresolved until those tasks have
    * run.
+   *
    * @param isRetry false for a run that only takes its inputs from an earlier one
    */
   private List<String> held(boolean isRetry) {

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Whether later runs have resolved a run's failure. Only this class decides that, however the runs
  * were started.
+ *
  * @param repairedBy the first successful run for the same data; null while a resource is unreleased
  * @param supersededBy otherwise, the latest run for the same data that was not cancelled
  * @param unreleased the teardown tasks that have not released the run's resources
@@ -35,6 +36,7 @@ public record Repair(
 
   /**
    * Determines whether later runs have resolved this run's failure.
+   *
    * @param later the later runs of its job, oldest first. Only the needed ones are consumed
    */
   public static Repair of(Work run, Iterator<Work> later) {

@@ -32,11 +32,12 @@ final class ResultChanges {
 
   /**
    * Returns a task's earlier result, annotated with which of the task's inputs differ in the retry.
+   *
    * @param trial the simulated run of the retry
    * @param upstreamChanged whether an upstream task's outcome differs in the retry; this is
-   * recorded, but does not invalidate a successful result
+   *     recorded, but does not invalidate a successful result
    * @param whileSkipped previously skipped upstream tasks that run again; the result is valid only
-   * if they are skipped again
+   *     if they are skipped again
    */
   Reuse.Result withTerms(
       Reuse.Result result,
@@ -70,6 +71,7 @@ final class ResultChanges {
 
   /**
    * Whether a retry must not reuse this result, because the task's inputs have changed.
+   *
    * <p>If the task's own exit code or timeout skipped it, any change counts. If a user skipped the
    * task or rejected its approval request, changes to the job's files or to upstream outcomes do
    * not count. A success is never outdated here: {@link RetryPlanner} repeats a granted approval

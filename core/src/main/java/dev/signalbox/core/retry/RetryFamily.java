@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A retried run, and the other runs that descend from the same original run. They have changed the
  * same data, so a retry must account for them.
+ *
  * @param chain the retried run and, if it has only part of its job, the runs that it retried
  * @param others oldest first
  */

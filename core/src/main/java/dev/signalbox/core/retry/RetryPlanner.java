@@ -81,6 +81,7 @@ public final class RetryPlanner {
 
   /**
    * The outcome of simulating the retry. The bit sets hold task indexes.
+   *
    * @param running the tasks that run or may run
    * @param afterWork the tasks whose saved progress is invalid because upstream tasks rerun
    * @param dropped the tasks that have succeeded before, and are skipped now
@@ -167,6 +168,7 @@ public final class RetryPlanner {
 
   /**
    * Plans a retry whose submission contains the whole job.
+   *
    * @param earlier the retried run and, if it has only part of its job, the runs that it retried
    */
   public static Plan plan(

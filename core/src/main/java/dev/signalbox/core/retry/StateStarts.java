@@ -72,6 +72,7 @@ final class StateStarts {
 
   /**
    * The stored values that each task of a retry starts from.
+   *
    * @param runs the earlier runs to take values from, the most relevant first
    * @param shape a run with the tasks of the retry
    * @param continues whether an unfinished task may continue where it has stopped

@@ -38,6 +38,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A compact, cacheable summary of a run's purpose and outcome.
+ *
  * @param partial whether the run leaves out tasks that have not succeeded
  */
 public record Work(
@@ -60,6 +61,7 @@ public record Work(
 
   /**
    * Identifies the data that a run processes.
+   *
    * @param tickMs its scheduled time, or -1
    * @param window a hash of its window's bounds; 0 if it has none
    * @param implied whether the scheduled time was not given, and defaulted to the latest one
@@ -77,6 +79,7 @@ public record Work(
 
   /**
    * The effects of a run that matter to later runs.
+   *
    * @param started a hash of the stored values, such as watermarks, that each task started from
    * @param advanced those hashes whose values the task changed before a downstream task failed
    * @param declined whether an approval was rejected

@@ -8,6 +8,7 @@ import java.util.Optional;
  * The takeover of a pod whose worker was lost: the task's next attempt adopts the pod instead of
  * creating one. This needs a new attempt because readers hold offsets into an attempt's output,
  * which another worker could not reproduce.
+ *
  * @param number the number of the attempt that the pod is named after
  * @param startedMs when the pod began to run; 0 if that was not reported
  */

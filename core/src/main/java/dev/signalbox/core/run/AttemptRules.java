@@ -35,7 +35,8 @@ record AttemptRules(Run run, int task, long nowMs, RunContext context) {
     }
     Outcome success =
         spec.action() instanceof Action.Approval approval
-            ? ApprovalOutcomes.byDefault(approval, spec.timeoutMs(), context.rules().values().of(spec))
+            ? ApprovalOutcomes.byDefault(
+                approval, spec.timeoutMs(), context.rules().values().of(spec))
             : Outcome.exited(0);
     return bounded(reported.silent() ? success.silently() : success);
   }
@@ -73,6 +74,7 @@ record AttemptRules(Run run, int task, long nowMs, RunContext context) {
 
   /**
    * Decides the next step. The attempt's end must already be recorded in the run.
+   *
    * @param random 0 to 1, for the jitter of a retry
    */
   Next after(Outcome outcome, double random) {

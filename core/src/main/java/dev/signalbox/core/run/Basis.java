@@ -7,6 +7,7 @@ import java.util.Set;
 
 /**
  * Hashes of a task's inputs, with which a retry detects that a result is outdated.
+ *
  * @param question for an approval, the hash of its rendered question and the upstream results
  */
 public record Basis(long definition, long params, long variables, long assets, long question) {

@@ -12,12 +12,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What a retry takes from earlier runs besides their results, which are in {@link Reuse}.
+ *
  * @param base the run that it continues; null if it is not a retry
  * @param runs the original run and its retries so far, oldest first. Values that they stored do not
- * count as newer than this run's
+ *     count as newer than this run's
  * @param states each task's stored values, such as watermarks, by {@link StateKey#slots}
  * @param overtaken the keys of stored values that an unrelated run has changed since the original
- * run. The retry updates one only if it has read the current values
+ *     run. The retry updates one only if it has read the current values
  * @param held the keys of stored values that the retry never updates
  * @param warnings how the retry differs from a clean run, for users
  */
@@ -32,6 +33,7 @@ public record Carryover(
 
   /**
    * The stored values, such as a watermark, of a task that ran in an earlier run.
+   *
    * @param first the values that the task originally started from
    * @param next the values that it reads in this run; null for the latest ones
    */

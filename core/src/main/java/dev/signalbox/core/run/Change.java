@@ -3,6 +3,7 @@ package dev.signalbox.core.run;
 /**
  * A state transition of a run, task or attempt. A run's list of changes is append-only, and clients
  * track their position in it.
+ *
  * @param task the index of the task, or {@link #RUN} for the run itself
  * @param attempt the attempt's number, or 0 for the task itself
  * @param state the ordinal of its RunState, TaskState or AttemptState

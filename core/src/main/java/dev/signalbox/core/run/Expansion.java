@@ -242,7 +242,8 @@ final class Expansion {
     List<TaskSpec> expanded = new ArrayList<>(registered.spec().tasks().size());
     long size = registered.spec().assets().bytes() + TaskSize.ofTexts(params.encoded().values());
     for (TaskSpec task : registered.spec().tasks()) {
-      expanded.add(within(one, context.rules().recoveryOf(task).withJobTimeout(task, registered.spec())));
+      expanded.add(
+          within(one, context.rules().recoveryOf(task).withJobTimeout(task, registered.spec())));
       size += TaskSize.of(expanded.getLast());
       if (size > FlowRules.GENERATED_BYTES_MAX) {
         // Stop early: reserve throws at this size. Generated tasks copy the calling task's
@@ -314,9 +315,11 @@ final class Expansion {
       expanded = expanded.withListLoop(task.listLoop().isEmpty() ? "" : prefix + task.listLoop());
     }
     return task.needs().isEmpty()
-        ? expanded.withNeeds(parent.needs().toArray(String[]::new))
+        ? expanded
+            .withNeeds(parent.needs().toArray(String[]::new))
             .withWhen(parent.when().withCondition(task.when().condition()))
-        : expanded.withNeeds(task.needs().stream().map(need -> prefix + need).toArray(String[]::new));
+        : expanded.withNeeds(
+            task.needs().stream().map(need -> prefix + need).toArray(String[]::new));
   }
 
   private void accept(List<TaskSpec> expanded) throws ExpansionFailure {

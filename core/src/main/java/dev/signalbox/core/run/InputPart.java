@@ -2,6 +2,7 @@ package dev.signalbox.core.run;
 
 /**
  * A chunk of the input that a task reads while it runs.
+ *
  * @param offset the chunk's position in the input; bytes that were already accepted are skipped
  * @param data at most {@link #BYTES_MAX} bytes
  * @param end whether this is the last chunk

@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Where a run came from.
+ *
  * @param version the registered job's version; 0 for an ad hoc run
  * @param retried the run that it retries, or null
  * @param backfill the number of the backfill that it is a part of, or 0

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * How an attempt ended.
+ *
  * @param state a terminal state
  * @param exitCode 0 to 255, or -1 when it did not exit by itself
  * @param signal the signal that ended it, or 0

@@ -36,8 +36,9 @@ public final class Rejections {
    * Returns the approval task inside a loop or nested job that was not granted, and so makes the
    * whole group end as skipped. Empty if the group has failed and is not optional, because that
    * failure stops later tasks anyway.
+   *
    * @param group the task index of the loop or nested job; its tasks have all ended, or one has
-   * failed
+   *     failed
    */
   static Optional<String> stopping(Run run, int group) {
     TaskSpec spec = run.taskSpec(group);

@@ -53,9 +53,10 @@ public final class Reuse {
 
   /**
    * The conditions under which a result is reused.
+   *
    * @param changed the inputs that differ from when the result was produced, for the task's message
    * @param whileSkipped upstream tasks that were skipped and run again. The result is valid only if
-   * they are skipped again
+   *     they are skipped again
    */
   public record Terms(Basis basis, List<Basis.Aspect> changed, List<String> whileSkipped) {
     public Terms(Basis basis) {
@@ -76,6 +77,7 @@ public final class Reuse {
 
   /**
    * How a task ends without an attempt.
+   *
    * @param run the run that produced the result; null if none did
    * @param endedMs when that run ended; 0 if there is none
    * @param item a hash of the task's loop item, or empty

@@ -21,10 +21,11 @@ import java.util.function.UnaryOperator;
 
 /**
  * One execution of a job. Immutable, so readers need no lock.
+ *
  * @param submission the accepted request
  * @param spec the submitted job, plus the tasks added by expanding loops and nested jobs
  * @param index the index of the log entry that submitted it; a server that has not applied that
- * entry does not know the run
+ *     entry does not know the run
  * @param createdMs when it was submitted, wall time of the leader, milliseconds since 1970
  * @param startedMs when its first attempt was assigned; 0 is not yet
  * @param endedMs when it ended; 0 is not yet

@@ -3,8 +3,8 @@ package dev.signalbox.core.run;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteReader.MalformedException;
 import dev.signalbox.core.codec.ByteWriter;
-import dev.signalbox.core.codec.TaggedFields;
 import dev.signalbox.core.codec.Hashes;
+import dev.signalbox.core.codec.TaggedFields;
 import dev.signalbox.core.expression.ValueNames;
 import dev.signalbox.core.job.Assets;
 import dev.signalbox.core.job.Blob;
@@ -63,7 +63,8 @@ public final class RunCodec {
   private static final TaggedFields.Field STARTED_BY = ORIGIN_FIELDS.field(2, Feature.AUTH);
 
   private static final TaggedFields.Field REUSE = ORIGIN_FIELDS.field(3, Feature.REUSED_RESULTS);
-  private static final TaggedFields.Field OWN_ASSETS = ORIGIN_FIELDS.field(4, Feature.REUSED_RESULTS);
+  private static final TaggedFields.Field OWN_ASSETS =
+      ORIGIN_FIELDS.field(4, Feature.REUSED_RESULTS);
   private static final TaggedFields.Field DETAILS = ORIGIN_FIELDS.field(5, Feature.EXPRESSIONS);
   private static final TaggedFields.Field ZONE = ORIGIN_FIELDS.field(6, Feature.TYPED_VALUES);
   private static final TaggedFields.Field CARRYOVER = ORIGIN_FIELDS.field(7, Feature.RECOVERY);
@@ -86,6 +87,7 @@ public final class RunCodec {
 
   /**
    * Reads a run.
+   *
    * @throws MalformedException if the bytes are invalid or have a newer format version
    */
   public static Run decode(byte[] bytes) {

@@ -21,8 +21,7 @@ public record RunContext(
     RuleSet rules,
     StateBudget budget) {
   /** Creates a context for a simulated run, which does not count against memory limits. */
-  public RunContext(
-      JobLookup jobs, Function<String, Optional<String>> variables, RuleSet rules) {
+  public RunContext(JobLookup jobs, Function<String, Optional<String>> variables, RuleSet rules) {
     this(jobs, variables, rules, new StateBudget());
   }
 
@@ -38,8 +37,7 @@ public record RunContext(
             .flatMap(
                 nested ->
                     jobs.called(nested.name())
-                        .filter(
-                            job -> own.sharesDeclarations(job.version(), nested.version())))
+                        .filter(job -> own.sharesDeclarations(job.version(), nested.version())))
             .map(job -> job.spec().parameters())
             .orElse(List.of());
     return new Inputs(run, rules.values()).resolver(task, declared);

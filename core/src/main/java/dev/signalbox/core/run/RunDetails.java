@@ -56,6 +56,7 @@ public record RunDetails(
   /**
    * The datasets that this run updates on success, on behalf of a task in another run that started
    * this run without waiting for it.
+   *
    * @param params the parameters that hold that task's data interval
    */
   public record Delegated(List<String> datasets, Map<String, String> params) {}

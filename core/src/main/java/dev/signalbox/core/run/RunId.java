@@ -4,6 +4,7 @@ import java.util.OptionalLong;
 
 /**
  * The id of a run. The state machine assigns increasing numbers, and never reuses one in a cluster.
+ *
  * @param value 1 or more
  */
 public record RunId(long value) implements Comparable<RunId> {

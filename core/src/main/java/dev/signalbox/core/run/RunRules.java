@@ -32,6 +32,7 @@ public final class RunRules {
 
   /**
    * Creates the rules for one run.
+   *
    * @param nowMs the current wall time
    * @param applyEvent applies an event and returns the updated run
    */
@@ -110,10 +111,12 @@ public final class RunRules {
 
   /**
    * Gives a ready task the values that it stored in earlier runs, for its next attempt.
+   *
    * @return false if the task has ended instead, because of a condition on those values
    */
   public boolean readState(int task, Values stored) {
-    boolean first = context.rules().recovery().carriesOver() && run.task(task).successes().isEmpty();
+    boolean first =
+        context.rules().recovery().carriesOver() && run.task(task).successes().isEmpty();
     if (!Triggers.dependsOnState(run, task, context)) {
       emit(new RunEvent.StateRead(run.id(), task, stored, first));
       return true;
@@ -179,6 +182,7 @@ public final class RunRules {
 
   /**
    * Handles the end of an attempt whose processes have all exited.
+   *
    * @param random 0 to 1, for the jitter of a retry
    */
   public void attemptEnded(int task, Outcome reported, double random) {
@@ -225,6 +229,7 @@ public final class RunRules {
 
   /**
    * Starts or skips the dependents of these ended tasks.
+   *
    * @param makeRoom whether further items of the same loop may start in their place
    */
   private void settle(List<Integer> ended, boolean makeRoom) {
@@ -395,16 +400,14 @@ public final class RunRules {
     }
     if (expansion.rejected().size() < due.size()) {
       Reuse reuse = run.submission().origin().reuse();
-      emit(new RunEvent.TasksExpanded(run.id(), reuse == null ? more : reuse.applyTo(more, before)));
+      emit(
+          new RunEvent.TasksExpanded(run.id(), reuse == null ? more : reuse.applyTo(more, before)));
     }
     List<Integer> ended = new ArrayList<>(expansion.rejected().keySet());
     expansion.rejected().forEach(this::failBeforeStart);
     for (int task : due) {
       if (!expansion.rejected().containsKey(task) && run.taskSpec(task).needs().isEmpty()) {
-        end(
-            task,
-            TaskState.SUCCEEDED,
-            context.rules().texts().emptyLoop());
+        end(task, TaskState.SUCCEEDED, context.rules().texts().emptyLoop());
         ended.add(task);
       }
     }

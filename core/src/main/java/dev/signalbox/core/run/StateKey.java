@@ -13,10 +13,11 @@ import java.util.List;
 
 /**
  * Identifies the values that a task keeps between runs.
+ *
  * @param job the full name of the run's job
  * @param task the task's name. For a loop item, it contains the item's value, even where the
- * displayed name has a number instead. If the task has a {@code state-key}, "@" and the key's value
- * follow
+ *     displayed name has a number instead. If the task has a {@code state-key}, "@" and the key's
+ *     value follow
  */
 public record StateKey(String job, String task) implements Comparable<StateKey> {
   private static final Comparator<StateKey> ORDER =

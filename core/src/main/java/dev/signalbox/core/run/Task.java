@@ -8,14 +8,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The status of one task in a run. Its definition is at the same index in the run's spec.
+ *
  * @param message a description for users
  * @param notBeforeMs a READY task waits until then before it is tried again; 0 is at once
  * @param attempts in order of their numbers; only the last may be live
  * @param stored the values that the task stored in earlier runs, as read for its last attempt
  * @param firstStored the stored values as read before any attempt had succeeded; null if the task
- * has read none, and below feature level 5
+ *     has read none, and below feature level 5
  * @param absorbsFailures its trigger rule skipped it for another reason than a failure, so upstream
- * failures do not count for later tasks
+ *     failures do not count for later tasks
  * @param children the latest report of each child task
  */
 public record Task(

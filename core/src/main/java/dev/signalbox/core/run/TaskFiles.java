@@ -5,6 +5,7 @@ import java.util.TreeMap;
 
 /**
  * The files that a task receives, generated from its job's assets.
+ *
  * @param files the contents by path
  * @param problem the error message if generation failed; otherwise empty
  */

@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 
 /**
  * The progress of a request to run a job for past scheduled times (ticks). Immutable.
+ *
  * @param number starts at 1
  * @param message explains the phase to users
  * @param count the number of ticks
@@ -118,7 +119,6 @@ public record Backfill(
     order.ticks().stream().skip(begun).forEach(tick -> times.add(tick.timeMs()));
     return times;
   }
-
 
   /** Records that this run has started for the next scheduled time. */
   Backfill began(long run) {

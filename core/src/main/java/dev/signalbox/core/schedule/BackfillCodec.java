@@ -73,6 +73,7 @@ public final class BackfillCodec {
 
   /**
    * Reads a backfill.
+   *
    * @throws MalformedException if the bytes are invalid
    */
   public static Backfill read(ByteReader in) {

@@ -95,7 +95,12 @@ public final class BackfillDecisions {
   private static boolean isTooMany(ScheduleView state, String job, int added) {
     List<Backfill> live = state.backfills().live();
     long own =
-        state.rules().limits().ownShare(live.stream().map(Backfill::job).filter(FullName.sameNamespace(job)).count() + added);
+        state
+            .rules()
+            .limits()
+            .ownShare(
+                live.stream().map(Backfill::job).filter(FullName.sameNamespace(job)).count()
+                    + added);
     return StateBudget.exceedsShared(own, (long) live.size() + added, Backfills.LIVE_MAX);
   }
 
@@ -231,6 +236,7 @@ public final class BackfillDecisions {
 
   /**
    * Describes what the backfill's next run waits for; empty if nothing blocks it.
+   *
    * @param visible the jobs that the caller may see; the text names no others
    */
   public static Optional<String> waitsFor(

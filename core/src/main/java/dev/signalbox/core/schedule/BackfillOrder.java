@@ -10,6 +10,7 @@ import java.util.TreeMap;
 
 /**
  * A request to run a job for past scheduled times (ticks).
+ *
  * @param requestId makes the request idempotent
  * @param queue the queue for the runs; empty for the job's own
  * @param atMost the maximum number of concurrent runs
@@ -56,7 +57,12 @@ public record BackfillOrder(
   }
 
   public BackfillOrder(
-      String requestId, String job, String queue, int atMost, boolean continuesOnFailure, List<Tick> ticks) {
+      String requestId,
+      String job,
+      String queue,
+      int atMost,
+      boolean continuesOnFailure,
+      List<Tick> ticks) {
     this(requestId, job, queue, atMost, continuesOnFailure, ticks, "", Map.of());
   }
 
@@ -100,7 +106,17 @@ public record BackfillOrder(
 
   public BackfillOrder ignoringInputs() {
     return new BackfillOrder(
-        requestId, job, queue, atMost, continuesOnFailure, ticks, startedBy, params, triggers, true, rules);
+        requestId,
+        job,
+        queue,
+        atMost,
+        continuesOnFailure,
+        ticks,
+        startedBy,
+        params,
+        triggers,
+        true,
+        rules);
   }
 
   BackfillOrder withRules(JobRules others) {
@@ -119,7 +135,8 @@ public record BackfillOrder(
   }
 
   BackfillOrder withoutTicks() {
-    return new BackfillOrder(requestId, job, queue, atMost, continuesOnFailure, List.of(), startedBy, Map.of());
+    return new BackfillOrder(
+        requestId, job, queue, atMost, continuesOnFailure, List.of(), startedBy, Map.of());
   }
 
   public Map<String, String> paramsFor(Tick tick) {

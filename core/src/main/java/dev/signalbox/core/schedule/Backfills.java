@@ -58,6 +58,7 @@ public final class Backfills {
 
   /**
    * Describes the upstream backfill run that a downstream job still waits for.
+   *
    * @param sinceMs backfills that failed before this time are ignored
    */
   public Optional<String> lacks(String upstream, Dependency downstream, long sinceMs) {
@@ -75,7 +76,6 @@ public final class Backfills {
                     .stream())
         .findFirst();
   }
-
 
   public Backfills begin(BackfillOrder order, long nowMs) {
     long number = byNumber.isEmpty() ? 1 : byNumber.lastKey() + 1;

@@ -2,6 +2,7 @@ package dev.signalbox.core.schedule;
 
 /**
  * Explains to users why a schedule did not run on time.
+ *
  * @param waitsFor what the overdue run waits for; empty if no run is due and waiting
  * @param skippedMs the latest scheduled time skipped since the last run, or 0
  */

@@ -2,8 +2,9 @@ package dev.signalbox.core.schedule;
 
 /**
  * Selects the runs of an upstream job that the run for {@code tick} waits for.
+ *
  * @param byWindow if true, selects runs whose data interval overlaps that of {@code tick};
- * otherwise, runs that were scheduled within that interval
+ *     otherwise, runs that were scheduled within that interval
  */
 public record Dependency(Tick tick, boolean byWindow) {
 

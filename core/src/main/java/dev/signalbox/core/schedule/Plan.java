@@ -8,12 +8,13 @@ import java.util.Optional;
 
 /**
  * The progress of a job's schedule through its scheduled times (ticks). Immutable.
+ *
  * @param paused if true, no tick is due
  * @param ticks the computed ticks that are not yet run or skipped, in order
  * @param knownMs all ticks up to this time are decided or in {@code ticks}
  * @param lastRun the number of the last run that a tick started, or 0
  * @param ran the recent ticks that started a run, as {@link TickRanges}; prevents repeats after the
- * clock is set back
+ *     clock is set back
  * @param waiting whether the next tick should run, but waits for other jobs
  * @param undone the newest 1,000 ticks whose run has not succeeded; other jobs may wait for them
  * @param skippedMs the last tick skipped since {@code lastRun}, or 0
@@ -49,6 +50,7 @@ public record Plan(
 
   /**
    * How the next scheduled run waits for other jobs.
+   *
    * @param deadlineMs the wall time at which it is reported as late; {@link #NEVER} after that
    * @param held if true, it is not checked again until one of its inputs changes
    */
@@ -122,6 +124,7 @@ public record Plan(
 
   /**
    * Decides whether the next scheduled time runs, assuming that nothing else blocks it.
+   *
    * @param isLastRunLive whether the previous scheduled run is still live
    */
   public Verdict next(long clockMs, boolean isLastRunLive) {
@@ -139,7 +142,9 @@ public record Plan(
         return missed;
       }
     }
-    return isLastRunLive && schedule.overlap() == Schedule.Overlap.SKIP ? Verdict.SKIP : Verdict.RUN;
+    return isLastRunLive && schedule.overlap() == Schedule.Overlap.SKIP
+        ? Verdict.SKIP
+        : Verdict.RUN;
   }
 
   private Verdict missed(long nowMs, long lateMs) {

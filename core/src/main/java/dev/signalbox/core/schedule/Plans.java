@@ -46,6 +46,7 @@ public final class Plans {
 
   /**
    * Creates an empty set of plans.
+   *
    * @param lives whether the run with this number is live
    * @param datasetLacks describes the data that a dataset is missing for a scheduled time
    */

@@ -20,6 +20,7 @@ public interface ScheduleView extends SubmissionView {
 
   /**
    * Describes the job or dataset that the next scheduled run waits for.
+   *
    * @param visible the jobs that the text may name
    * @param advice whether the text says what to do if an upstream run has failed
    */

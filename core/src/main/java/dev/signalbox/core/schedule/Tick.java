@@ -8,6 +8,7 @@ import java.util.TreeMap;
 
 /**
  * One scheduled time, and the data interval that its run processes.
+ *
  * @param timeMs when it is due, in epoch milliseconds
  * @param fromMs the start of the interval
  * @param toMs the end of the interval, exclusive

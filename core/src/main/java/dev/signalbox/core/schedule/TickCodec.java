@@ -100,6 +100,7 @@ public final class TickCodec {
 
   /**
    * Reads a plan.
+   *
    * @param old whether the format lacks interval ends and job dependencies
    * @param skips whether the format records skipped ticks
    */

@@ -24,6 +24,7 @@ public final class Windows {
 
   /**
    * The data interval that a run processes.
+   *
    * @param due the scheduled time, in the schedule's time zone
    * @throws IllegalArgumentException if the window is between ticks, which are not known here
    */

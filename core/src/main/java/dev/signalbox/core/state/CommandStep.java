@@ -291,7 +291,8 @@ final class CommandStep implements Step<State> {
         state.run(run).orElseThrow(),
         state.clockMs(),
         context(),
-        event -> emit(event instanceof RunEvent.TasksExpanded expanded ? withEngines(expanded) : event));
+        event ->
+            emit(event instanceof RunEvent.TasksExpanded expanded ? withEngines(expanded) : event));
   }
 
   /**
@@ -303,8 +304,10 @@ final class CommandStep implements Step<State> {
     int before = run.tasks().size();
     JobSpec placed = state.readyQueues().engines().applyTo(expanded.spec(), before);
     JobSpec bound =
-        Bindings.apply(placed, before, run.submission().params(), state.values(), state.rules().values());
-    return new RunEvent.TasksExpanded(expanded.run(), withDefaultResources(run.with(bound), before).spec());
+        Bindings.apply(
+            placed, before, run.submission().params(), state.values(), state.rules().values());
+    return new RunEvent.TasksExpanded(
+        expanded.run(), withDefaultResources(run.with(bound), before).spec());
   }
 
   private Run withDefaultResources(Run run, int fromTask) {

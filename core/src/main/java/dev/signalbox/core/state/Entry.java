@@ -45,6 +45,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A log entry: a batch of commands with a timestamp.
+ *
  * @param timeMs the leader's wall time, in epoch milliseconds
  * @param commands in the order they are applied
  */
@@ -112,6 +113,7 @@ public record Entry(long timeMs, List<Command> commands) {
 
   /**
    * Reads what {@link #encode(Command)} wrote.
+   *
    * @throws MalformedException if the bytes are invalid or from a newer version
    */
   public static Command decodeCommand(byte[] bytes) {
@@ -155,6 +157,7 @@ public record Entry(long timeMs, List<Command> commands) {
 
   /**
    * Reads an entry.
+   *
    * @throws MalformedException if the bytes are invalid or from a newer version
    */
   public static Entry decode(byte[] bytes) {

@@ -72,7 +72,8 @@ public final class Holders {
           state.queues().stream()
               .filter(queue -> !queue.name().equals(JobSpec.QUEUE_DEFAULT))
               .forEach(queue -> add(queue.name(), meanBytes));
-      case POOLS -> state.readyQueues().pools().sizes().keySet().forEach(pool -> add(pool, meanBytes));
+      case POOLS ->
+          state.readyQueues().pools().sizes().keySet().forEach(pool -> add(pool, meanBytes));
       case TOKENS, REQUEST_IDS -> {}
     }
   }

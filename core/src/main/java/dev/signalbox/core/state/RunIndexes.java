@@ -25,8 +25,9 @@ final class RunIndexes {
 
   /**
    * Creates empty indexes.
+   *
    * @param held tests whether a run must not start yet. Such a run is left out of the ready queues,
-   * but its timers still fire
+   *     but its timers still fire
    */
   RunIndexes(ReadyQueues readyQueues, Predicate<Run> held) {
     this.readyQueues = readyQueues;

@@ -13,8 +13,8 @@ import dev.signalbox.core.queue.Capabilities;
 import dev.signalbox.core.queue.Capacity;
 import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.core.queue.QueueEvent;
-import dev.signalbox.core.queue.RunQueue;
 import dev.signalbox.core.queue.ReadyQueues;
+import dev.signalbox.core.queue.RunQueue;
 import dev.signalbox.core.queue.WorkerPolicy;
 import dev.signalbox.core.queue.WorkerSlots;
 import dev.signalbox.core.run.WorkerId;
@@ -59,7 +59,9 @@ final class SnapshotHead {
     State state =
         State.blank(
             fields.get(LEVELS).map(LevelHistory::read).orElse(LevelHistory.startingAt(implied)));
-    state.readyQueues().configure(fields.get(POLICY).map(WorkerPolicy::read).orElse(WorkerPolicy.NONE));
+    state
+        .readyQueues()
+        .configure(fields.get(POLICY).map(WorkerPolicy::read).orElse(WorkerPolicy.NONE));
     fields
         .get(SERVERS_DOWN)
         .ifPresent(
@@ -82,10 +84,14 @@ final class SnapshotHead {
     fields
         .get(CAPABILITIES)
         .ifPresent(
-            all -> readWorkers(all, readyQueues, id -> readyQueues.configure(id, Capabilities.read(all))));
+            all ->
+                readWorkers(
+                    all, readyQueues, id -> readyQueues.configure(id, Capabilities.read(all))));
     fields
         .get(CAPACITIES)
-        .ifPresent(all -> readWorkers(all, readyQueues, id -> readyQueues.configure(id, Capacity.read(all))));
+        .ifPresent(
+            all ->
+                readWorkers(all, readyQueues, id -> readyQueues.configure(id, Capacity.read(all))));
     return state;
   }
 

@@ -134,6 +134,7 @@ public final class State implements AttemptView, LineageView, SettingView {
 
   /**
    * Applies one command of an entry.
+   *
    * @param entryIndex the entry's index in the log
    * @param entryMs the entry's timestamp from the leader; the state's time never decreases
    */
@@ -358,10 +359,8 @@ public final class State implements AttemptView, LineageView, SettingView {
         alerts = alerts.late(jobs.get(job).orElseThrow(), why, timeMs, clockMs());
       }
       case ScheduleEvent.TimeZoneSet e -> zones.put(e.zone());
-      case ScheduleEvent.BackfillBegun e ->
-          setBackfills(backfills.begin(e.order(), clockMs()));
-      case ScheduleEvent.BackfillRan e ->
-          setBackfills(backfills.began(e.backfill(), e.run()));
+      case ScheduleEvent.BackfillBegun e -> setBackfills(backfills.begin(e.order(), clockMs()));
+      case ScheduleEvent.BackfillRan e -> setBackfills(backfills.began(e.backfill(), e.run()));
       case ScheduleEvent.BackfillChanged e ->
           setBackfills(backfills.change(e.backfill(), e.action(), clockMs()));
     }

@@ -253,6 +253,7 @@ public final class StateCodec {
 
   /**
    * Reads a state.
+   *
    * @throws MalformedException if the bytes are invalid or from a newer version
    * @throws IOException if the stream is truncated or unreadable
    */
@@ -410,7 +411,9 @@ public final class StateCodec {
     } catch (IllegalArgumentException e) {
       throw new MalformedException("a request whose hash is not base64", e);
     }
-    state.requests().remember(id, Requests.Entry.of(id, run, bodyHash, in.varint()), state.rules().limits());
+    state
+        .requests()
+        .remember(id, Requests.Entry.of(id, run, bodyHash, in.varint()), state.rules().limits());
   }
 
   private static RunId readRun(ByteReader in) {

@@ -14,7 +14,6 @@ import dev.signalbox.core.machine.StateView;
 import dev.signalbox.core.machine.Step;
 import dev.signalbox.core.queue.Labels;
 import dev.signalbox.core.request.Requests;
-import dev.signalbox.core.request.Requests;
 import dev.signalbox.core.run.FlowRules;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunCodec;
@@ -42,7 +41,9 @@ public final class RunDecisions {
   static Decision submit(Step<? extends SubmissionView> step, Submission submitted) {
     SubmissionView state = step.state();
     Submission submission =
-        state.admissionRules().asRead(submitted.withFormOf(state.jobs().withAssets(submitted.spec())));
+        state
+            .admissionRules()
+            .asRead(submitted.withFormOf(state.jobs().withAssets(submitted.spec())));
     Requests requests = state.requests();
     if (!submission.requestId().isEmpty()) {
       var known = Requests.repeatedBy(state, submission);
@@ -53,7 +54,10 @@ public final class RunDecisions {
             : Step.rejected(Reason.REQUEST_CONFLICT, submission.requestId());
       }
       if (requests.full(
-          submission.requestId(), submission.spec().name(), state.timeMs(), state.rules().limits())) {
+          submission.requestId(),
+          submission.spec().name(),
+          state.timeMs(),
+          state.rules().limits())) {
         return Step.rejected(Reason.TOO_MANY_REQUESTS, Integer.toString(Requests.COUNT_MAX));
       }
     }

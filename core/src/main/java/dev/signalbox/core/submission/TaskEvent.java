@@ -13,8 +13,9 @@ import java.util.stream.Stream;
 
 /**
  * An event that a task sends by writing a task output, to start the jobs that listen for it.
+ *
  * @param id the deduplication key: a job starts only one run per id, for as long as the cluster
- * retains request ids
+ *     retains request ids
  */
 public record TaskEvent(String event, String id, Map<String, String> fields) {
   /**

@@ -28,6 +28,7 @@ public final class TaskStates {
 
   /**
    * The values that one task keeps between runs.
+   *
    * @param values empty to delete the entry
    * @param author the run or user that last changed the values
    */

@@ -4,11 +4,12 @@ import java.util.List;
 
 /**
  * How much of a run a client has fetched.
+ *
  * @param changes the number of state changes delivered
  * @param turn the ordinal of the attempt to read first next time, so that a verbose attempt cannot
- * starve the others
+ *     starve the others
  * @param positions the output positions of attempts that the client has seen start but not end, by
- * ordinal; a missing attempt is at its start
+ *     ordinal; a missing attempt is at its start
  * @param delivered the delivered output of tasks whose pods a later attempt may adopt, by task
  */
 public record Cursor(int changes, int turn, List<Position> positions, List<Delivered> delivered) {
@@ -38,6 +39,7 @@ public record Cursor(int changes, int turn, List<Position> positions, List<Deliv
 
   /**
    * How much of one pod's output the client has received.
+   *
    * @param task the task's index
    * @param results headers, rows and statement ends
    * @param lines complete lines of stdout
@@ -55,6 +57,7 @@ public record Cursor(int changes, int turn, List<Position> positions, List<Deliv
 
   /**
    * Counts the responses that a client got from a pod's output.
+   *
    * @param total how many were delivered
    * @param repeated how many to skip, because a new attempt rereads the pod's output from its start
    */
@@ -76,6 +79,7 @@ public record Cursor(int changes, int turn, List<Position> positions, List<Deliv
 
   /**
    * A position in one attempt's output.
+   *
    * @param ordinal the attempt's ordinal in its run
    * @param offset the file offset of a frame (one chunk of output)
    * @param given how many responses from that frame were delivered

@@ -16,6 +16,7 @@ import javax.crypto.spec.SecretKeySpec;
  * Encrypts a short secret for storage that others may read, such as the log. The format is {@code
  * sealed:LABEL:}, then base64url of the nonce and the AES-256-GCM ciphertext. After a rotation, the
  * key's generation and a dot precede the base64url. Thread-safe.
+ *
  * <p>Encryption is deterministic, so that a repeated submission is identical: the nonce is an HMAC
  * of the secret. This reveals only whether two secrets are equal.
  */
@@ -71,6 +72,7 @@ public final class SecretSeal {
 
   /**
    * Uses a fixed key that is never rotated.
+   *
    * @param key the cluster key, from which separate keys are derived for this use
    */
   public SecretSeal(byte[] key) {
@@ -100,6 +102,7 @@ public final class SecretSeal {
 
   /**
    * Encrypts a secret.
+   *
    * @param label authenticated but not encrypted; must not contain a colon
    */
   public String seal(String label, String secret) {

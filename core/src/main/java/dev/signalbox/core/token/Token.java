@@ -7,11 +7,12 @@ import dev.signalbox.core.run.RunId;
 
 /**
  * A client's handle for a run, with its position in the run's events and output.
+ *
  * @param index the log entry that submitted the run; a server must apply it before reporting that
- * the run does not exist
+ *     the run does not exist
  * @param cursor how far the client has fetched
  * @param createdMs the run's creation time, or 0. After a restore from a backup, another run can
- * get the same id and the same index.
+ *     get the same id and the same index.
  */
 public record Token(RunId run, long index, Cursor cursor, long createdMs) {
   public Token {

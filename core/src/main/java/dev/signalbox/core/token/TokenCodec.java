@@ -3,8 +3,8 @@ package dev.signalbox.core.token;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteReader.MalformedException;
 import dev.signalbox.core.codec.ByteWriter;
-import dev.signalbox.core.codec.TaggedFields;
 import dev.signalbox.core.codec.Hashes;
+import dev.signalbox.core.codec.TaggedFields;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.run.RunId;
 import java.nio.charset.StandardCharsets;
@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Encodes and decodes tokens. The text is {@code sb1_} and base64url of the version, the fields and
  * the first 16 bytes of their HMAC-SHA256. Thread-safe.
+ *
  * <p>All invalid texts (forged, from another cluster, truncated, too long) give the same result, so
  * an attacker learns nothing.
  */
@@ -70,7 +71,8 @@ public final class TokenCodec {
     ByteWriter out = new ByteWriter(64);
     Cursor cursor = token.cursor();
     if (token.createdMs() != 0) {
-      TaggedFields fields = new TaggedFields().put(CREATED, value -> value.varint(token.createdMs()));
+      TaggedFields fields =
+          new TaggedFields().put(CREATED, value -> value.varint(token.createdMs()));
       if (!cursor.delivered().isEmpty()) {
         fields.put(DELIVERED, value -> cursor.delivered().forEach(each -> write(each, value)));
       }

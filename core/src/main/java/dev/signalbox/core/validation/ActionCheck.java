@@ -22,7 +22,7 @@ record ActionCheck(SpecCheck check, TaskSpec task) {
       case Action.Database database -> sql(database.sql());
       case Action.Fake fake -> check.text(".fake", fake.script(), Bounds.VALUE_BYTES_MAX);
       case Action.Extension extension -> extension(extension);
-case Action.JobCall call -> call(call);
+      case Action.JobCall call -> call(call);
       case Action.Probe probe -> probe(probe);
       case Action.Until(String time) -> waitWithText(time);
       case Action.Approval approval -> waitWithText(approval.question());
@@ -41,13 +41,14 @@ case Action.JobCall call -> call(call);
   }
 
   private void extension(Action.Extension extension) {
- String path = "." + extension.kind();
- check.require(Bounds.isName(extension.kind()), "", "its type is not a valid name");
- check.atMost(path, extension.settings().size(), Bounds.ARGV_MAX);
- ActionCodec.storedTexts(extension).forEach(text -> check.text(path, text, Bounds.VALUE_BYTES_MAX));
- }
+    String path = "." + extension.kind();
+    check.require(Bounds.isName(extension.kind()), "", "its type is not a valid name");
+    check.atMost(path, extension.settings().size(), Bounds.ARGV_MAX);
+    ActionCodec.storedTexts(extension)
+        .forEach(text -> check.text(path, text, Bounds.VALUE_BYTES_MAX));
+  }
 
- private void program(String path, String text) {
+  private void program(String path, String text) {
     check.require(!text.isBlank(), path, "it is empty");
     check.text(path, text, Bounds.PROGRAM_BYTES_MAX);
   }

@@ -22,6 +22,7 @@ public final class Cycle {
 
   /**
    * Returns a cycle in which each name depends on the next, and the first is repeated at the end.
+   *
    * @param needs the dependencies by name; a dependency without an entry counts as satisfied
    */
   public static Optional<List<String>> find(Map<String, List<String>> needs) {

@@ -12,6 +12,7 @@ import java.util.Map;
 /**
  * The engines for tasks without {@code runs-on}. They are replicated, because the state machine
  * starts scheduled and backfill runs.
+ *
  * @param cluster the cluster's default, one of {@link Engines#ALL}
  * @param queues the overrides by queue
  */

@@ -34,10 +34,13 @@ public final class Engines {
   }
 
   public static boolean isInWorkflow(TaskSpec task) {
-    return task.runsOn().contains(ARGO) && canRunInContainer(task); }
+    return task.runsOn().contains(ARGO) && canRunInContainer(task);
+  }
 
- /** False for task types from extensions, because the container image lacks their code. */
- private static boolean canRunInContainer(TaskSpec task) { return isProgram(task) && !(task.action() instanceof Action.Extension); }
+  /** False for task types from extensions, because the container image lacks their code. */
+  private static boolean canRunInContainer(TaskSpec task) {
+    return isProgram(task) && !(task.action() instanceof Action.Extension);
+  }
 
   public static boolean isInPod(TaskSpec task) {
     return isInWorkflow(task) || (!task.container().isNone() && task.runsOn().contains(KUBERNETES));

@@ -72,6 +72,7 @@ public final class SpecCheck {
 
   /**
    * A validation error.
+   *
    * @param path the location, e.g. {@code tasks.load.needs}
    * @param message describes the invalid value and what is expected
    */

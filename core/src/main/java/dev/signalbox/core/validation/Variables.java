@@ -25,6 +25,7 @@ import java.util.function.Function;
 /**
  * The values of a job's variables when a run is created. The run stores them with its parameters,
  * so they are visible and stay fixed.
+ *
  * @param values keyed by {@code vars.NAME}
  * @param problem why the run cannot be created; empty if it can
  */
@@ -36,6 +37,7 @@ public record Variables(Values values, String problem) {
 
   /**
    * Resolves the variables for a new run of the job.
+   *
    * @param params the run's other parameters
    * @param lookup looks up a variable by its full name
    */
@@ -44,8 +46,7 @@ public record Variables(Values values, String problem) {
       Map<String, String> params,
       Function<String, Optional<String>> lookup,
       ValueRules rules) {
-    Set<String> early =
-        rules.bindsToNamespace() ? EarlyVariables.names(job, params) : Set.of();
+    Set<String> early = rules.bindsToNamespace() ? EarlyVariables.names(job, params) : Set.of();
     Set<String> names = withAssets(job, false, early);
     names.addAll(rules.variablesInItems(job));
     if (names.isEmpty() || !rules.resolvesVariables()) {

@@ -27,7 +27,10 @@ class TaggedFieldsTest {
 
   @Test
   void fieldsAreWrittenInTagOrderAndNameTheirFeature() {
-    new TaggedFields().put(NEW, value -> value.string("x")).put(OLD, value -> value.u8(7)).write(out);
+    new TaggedFields()
+        .put(NEW, value -> value.string("x"))
+        .put(OLD, value -> value.u8(7))
+        .write(out);
     assertThat(HexFormat.of().formatHex(out.toByteArray())).isEqualTo("80000201010702020178");
     assertThat(out.newestFeature()).contains(Feature.SQL_OPTIONS);
     TaggedFields read = TaggedFields.read(new ByteReader(out.toByteArray()), FIELDS);
@@ -36,7 +39,9 @@ class TaggedFieldsTest {
 
   @Test
   void aNewFieldInsideAnOldOneNamesItsFeature() {
-    new TaggedFields().put(OLD, new TaggedFields().put(NEW, value -> value.u8(1))::write).write(out);
+    new TaggedFields()
+        .put(OLD, new TaggedFields().put(NEW, value -> value.u8(1))::write)
+        .write(out);
     assertThat(out.newestFeature()).contains(Feature.SQL_OPTIONS);
   }
 

@@ -41,8 +41,7 @@ class FullNameTest {
     "t, '', ''",
     "t, default/t/a, default/t/a",
   })
-  void resolvesUnqualifiedNamesInTheCurrentNamespace(
-      String namespace, String text, String name) {
+  void resolvesUnqualifiedNamesInTheCurrentNamespace(String namespace, String text, String name) {
     assertThat(FullName.in(namespace, text)).isEqualTo(name);
   }
 

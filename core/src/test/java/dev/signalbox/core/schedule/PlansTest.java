@@ -116,7 +116,8 @@ class PlansTest {
                 0,
                 Schedule.Overlap.QUEUE)
             .withExceptAndJitter(List.of(), 60_000);
-    Plan plan = Plan.begin("a", daily, false, 0).withNextTicks(List.of(new Tick(1_000, 0, 0)), 1_000);
+    Plan plan =
+        Plan.begin("a", daily, false, 0).withNextTicks(List.of(new Tick(1_000, 0, 0)), 1_000);
     long dueMs = 1_000 + plan.delayMs();
     assertThat(plan.delayMs()).isEqualTo("a".hashCode()).isLessThan(60_000);
     assertThat(plan.next(dueMs - 1, false)).isEqualTo(Plan.Verdict.NOT_YET);

@@ -301,7 +301,8 @@ class AlertsTest {
   void eachConcurrencyKeyFailsAndRecoversByItself() {
     story.accept(channels(OPS));
     var limits = new RunLimits("${params.customer}", 1, RunLimits.WhenFull.WAIT);
-    story.registerJobs(new JobDefinition(JobSpec.of("job", Story.task("a")).withLimits(limits), 0, "", ""));
+    story.registerJobs(
+        new JobDefinition(JobSpec.of("job", Story.task("a")).withLimits(limits), 0, "", ""));
     end("job", Map.of("customer", "x"), AttemptState.FAILED);
     end("job", Map.of("customer", "y"), AttemptState.FAILED);
     end("job", Map.of("customer", "y"), AttemptState.FAILED);

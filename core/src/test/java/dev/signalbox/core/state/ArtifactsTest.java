@@ -105,7 +105,8 @@ class ArtifactsTest {
 
   @Test
   void artifactsPassThroughFanOutsAndOtherJobs() {
-    story.registerJobs(Story.definition("inner", producer("make"), from(task("use", "make"), "make")));
+    story.registerJobs(
+        Story.definition("inner", producer("make"), from(task("use", "make"), "make")));
     RunId run =
         story.submit(
             producer("each").withFanOut(FanOut.of(List.of("x", "y"), 2)),

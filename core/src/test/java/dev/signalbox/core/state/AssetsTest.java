@@ -75,7 +75,8 @@ class AssetsTest {
   @Test
   void snapshotStoresSharedAssetsOnce() {
     story.registerJobs(job("j", files(1, 100_000)));
-    story.registerJobs(new JobDefinition(job("j", files(1, 100_000)).spec(), 0, "another text", ""));
+    story.registerJobs(
+        new JobDefinition(job("j", files(1, 100_000)).spec(), 0, "another text", ""));
     for (int i = 0; i < 10; i++) {
       story.submit("j");
     }

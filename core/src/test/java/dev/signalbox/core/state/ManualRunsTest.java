@@ -41,7 +41,8 @@ class ManualRunsTest {
     Schedule schedule =
         new Schedule(
             List.of(), 1_000, "UTC", 0, Long.MAX_VALUE, catchUp, 3_000, Schedule.Overlap.ALLOW);
-    story.registerJobs(new JobDefinition(JobSpec.of("job", Story.task("a")), 0, schedule, "name: job", ""));
+    story.registerJobs(
+        new JobDefinition(JobSpec.of("job", Story.task("a")), 0, schedule, "name: job", ""));
     List<Tick> ticks = LongStream.rangeClosed(1, 20).mapToObj(ManualRunsTest::tick).toList();
     story.accept(new ScheduleCommand.PlanTicks("job", Story.START_MS, ticks, tick(20).timeMs()));
     return story;

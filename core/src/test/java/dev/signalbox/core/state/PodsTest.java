@@ -128,6 +128,7 @@ class PodsTest {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     StateCodec.copy(story.state).write(bytes);
     State restored = StateCodec.read(new ByteArrayInputStream(bytes.toByteArray()));
-    assertThat(new QueueCommand.ConfigureEngines(restored.readyQueues().engines())).isEqualTo(ON_ARGO);
+    assertThat(new QueueCommand.ConfigureEngines(restored.readyQueues().engines()))
+        .isEqualTo(ON_ARGO);
   }
 }

@@ -53,7 +53,8 @@ class QuotasTest {
   void aSnapshotGivesTheSameUsage() throws IOException {
     State restored = StateCodec.read(new ByteArrayInputStream(StateBytes.of(story.state)));
     assertThat(StateBytes.of(restored)).isEqualTo(StateBytes.of(story.state));
-    assertThat(restored.readyQueues().quotas().all()).isEqualTo(story.state.readyQueues().quotas().all());
+    assertThat(restored.readyQueues().quotas().all())
+        .isEqualTo(story.state.readyQueues().quotas().all());
   }
 
   private void set(NamespacePolicy policy) {

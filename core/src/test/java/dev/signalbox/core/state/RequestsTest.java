@@ -9,7 +9,6 @@ import dev.signalbox.core.machine.Command;
 import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.machine.Decision.Reason;
 import dev.signalbox.core.queue.QueueCommand;
-import dev.signalbox.core.request.Requests;
 import dev.signalbox.core.request.RequestRing;
 import dev.signalbox.core.request.Requests;
 import dev.signalbox.core.run.AttemptState;

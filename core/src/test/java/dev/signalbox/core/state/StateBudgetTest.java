@@ -135,8 +135,7 @@ class StateBudgetTest {
             "alerts",
             "lineageOutbox");
     List<String> chargedWithJobsOrRuns = List.of("plans", "results", "indexes");
-    List<String> boundedOrDerived =
-        List.of("forwarded", "zones", "levels", "auth", "budget");
+    List<String> boundedOrDerived = List.of("forwarded", "zones", "levels", "auth", "budget");
     assertThat(
             Stream.of(State.class.getDeclaredFields())
                 .filter(field -> !field.getType().isPrimitive())

@@ -89,7 +89,8 @@ class VariablesTest {
     Schedule schedule =
         new Schedule(
             List.of("* * * * *"), 0, "UTC", 0, Long.MAX_VALUE, CatchUp.LATEST, 0, Overlap.ALLOW);
-    story.registerJobs(new JobDefinition(JobSpec.of("j", names("bucket")), 0, schedule, "name: j", ""));
+    story.registerJobs(
+        new JobDefinition(JobSpec.of("j", names("bucket")), 0, schedule, "name: j", ""));
     long known = story.state.plans().get("j").orElseThrow().knownMs();
     Tick tick = new Tick(Story.START_MS + 60_000, Story.START_MS, 0);
     story.accept(new ScheduleCommand.PlanTicks("j", known, List.of(tick), tick.timeMs()));
@@ -101,7 +102,8 @@ class VariablesTest {
 
   @Test
   void nestedJobUsesVariablesOfItsOwnNamespace() {
-    story.registerJobs(new JobDefinition(JobSpec.of("team-b/load", names("bucket")), 0, "name: load", ""));
+    story.registerJobs(
+        new JobDefinition(JobSpec.of("team-b/load", names("bucket")), 0, "name: load", ""));
     TaskSpec runs = TaskSpec.of("l", new Action.NestedJob("team-b/load", Map.of()));
     RunId lacking = story.submit(runs);
     assertThat(story.run(lacking).task(0).message()).contains("set team-b/bucket VALUE");

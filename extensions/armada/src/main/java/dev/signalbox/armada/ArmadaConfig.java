@@ -8,6 +8,7 @@ import java.util.Optional;
 
 /**
  * Settings for the Armada connection and the job cache.
+ *
  * @param target host:port of Armada's gRPC API
  * @param ca PEM certificates to trust instead of the JDK's
  * @param login the credentials for the server's own calls
@@ -37,6 +38,7 @@ public record ArmadaConfig(
 
     /**
      * OpenID Connect client credentials, which are exchanged for bearer tokens.
+     *
      * @param service the token endpoint
      */
     record Client(URI service, String id, String secret, Optional<String> scope) implements Login {

@@ -69,6 +69,7 @@ public final class ArmadaJobs implements AutoCloseable {
 
   /**
    * Starts the cache, and loads the saved states in the background.
+   *
    * @param file the database of job states; created if missing
    * @param peers the servers that may stream job sets to this one
    * @throws IOException if the file or the certificates cannot be used
@@ -139,6 +140,7 @@ public final class ArmadaJobs implements AutoCloseable {
 
   /**
    * Handles the RPC that queries job states.
+   *
    * @throws IllegalArgumentException with a message for the caller, if the request is invalid
    */
   public ArmadaJobsResponse getJobs(ArmadaJobsRequest request) throws InterruptedException {
@@ -156,6 +158,7 @@ public final class ArmadaJobs implements AutoCloseable {
 
   /**
    * Removes a job set from the cache.
+   *
    * @throws IllegalArgumentException with a message for the caller, if that is not possible
    */
   public ForgetArmadaJobSetResponse forgetJobSet(ForgetArmadaJobSetRequest request) {

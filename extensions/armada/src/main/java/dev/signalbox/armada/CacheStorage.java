@@ -36,6 +36,7 @@ final class CacheStorage implements AutoCloseable {
 
   /**
    * Opens the state file.
+   *
    * @param retentionMs how long a job set stays after its last live job has ended
    * @param closeStream closes the stream of an evicted job set
    */

@@ -25,6 +25,7 @@ final class Connections extends Channel implements AutoCloseable {
 
   /**
    * Creates the pool.
+   *
    * @param opener supplies a channel that has not connected yet
    */
   Connections(Supplier<ManagedChannel> opener) {

@@ -7,6 +7,7 @@ import java.util.Optional;
 
 /**
  * The fields that all job events share.
+ *
  * @param seconds the event's time, in epoch seconds
  */
 record EventHead(JobId job, long seconds) {

@@ -129,7 +129,8 @@ final class EventStreams implements AutoCloseable {
   private void open(JobSet set, long nowMs) {
     if (streams.size() >= streamsMax) {
       set.subscription()
-          .setStaleReason("all %,d streams allowed by armada.streams are in use".formatted(streamsMax));
+          .setStaleReason(
+              "all %,d streams allowed by armada.streams are in use".formatted(streamsMax));
       set.answer();
       return;
     }
@@ -227,7 +228,8 @@ final class EventStreams implements AutoCloseable {
       failures.increment();
       // Add the ENDED prefix only once: an error relayed by another server already has it.
       int endedAt = why.indexOf(ENDED);
-      set.subscription().failed(nowMs, endedAt < 0 ? ENDED + why : why.substring(endedAt), chance());
+      set.subscription()
+          .failed(nowMs, endedAt < 0 ? ENDED + why : why.substring(endedAt), chance());
       set.answer();
       warn(set, why, nowMs);
     }

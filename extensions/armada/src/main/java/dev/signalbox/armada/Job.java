@@ -9,9 +9,10 @@ import java.util.List;
 
 /**
  * The cached state of one Armada job, and its transitions.
+ *
  * @param state the state in Armada's API
  * @param coarse the Job Service's simpler state, which stays RUNNING from the first start until the
- * end
+ *     end
  * @param changedSeconds Armada's time of the state change, in unsigned epoch seconds
  * @param key the {@link JobKey} of the submitter's name for the job, or 0
  * @param reason why the job ended; empty if unknown

@@ -50,6 +50,7 @@ final class JobQueries {
 
   /**
    * Returns the changed jobs, or waits for a change.
+   *
    * @throws IllegalArgumentException with a message for the caller, if the request exceeds a limit
    */
   ArmadaJobsResponse jobs(ArmadaJobsRequest request) throws InterruptedException {

@@ -9,6 +9,7 @@ import java.util.function.BiConsumer;
 
 /**
  * Selects jobs of a job set. With neither ids nor keys, it matches all jobs.
+ *
  * @param keys the submitters' job names, by their hash
  */
 record JobQuery(Set<JobId> ids, Map<Long, String> keys) {

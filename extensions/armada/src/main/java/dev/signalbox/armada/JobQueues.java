@@ -17,6 +17,7 @@ record JobQueues(JobSets sets, JobFinder finder) {
 
   /**
    * Fetches the queues of the jobs that Armada knows, by job id. Blocks.
+   *
    * @throws io.grpc.StatusRuntimeException if Armada does not answer
    */
   Map<String, String> ask(List<String> jobs) {

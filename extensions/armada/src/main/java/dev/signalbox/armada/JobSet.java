@@ -27,6 +27,7 @@ final class JobSet {
 
   /**
    * Identifies a job set. Names are unique only within a queue.
+   *
    * @param name Armada's job set id
    */
   record Key(String queue, String name) {}
@@ -38,6 +39,7 @@ final class JobSet {
 
   /**
    * The changes to save in one transaction.
+   *
    * @param cursor the id of the last applied message; empty if there was none
    * @param quietSinceMs since when no job has been live
    * @param knownMs when the set was last known to be current; 0 if never
@@ -174,6 +176,7 @@ final class JobSet {
 
   /**
    * Applies a message. Duplicates have no effect.
+   *
    * @return the job, if it is new
    */
   synchronized Optional<JobId> onReceived(EventStreamMessage message, long nowMs) {
@@ -193,6 +196,7 @@ final class JobSet {
 
   /**
    * Records a job that Armada has accepted, before its first event arrives.
+   *
    * @return the job, if it is new
    */
   synchronized Optional<JobId> submitted(JobId id, long jobKey, long nowMs) {
@@ -209,6 +213,7 @@ final class JobSet {
   /**
    * Applies a job's state from another server. Arrival order overrides timestamps, because Armada's
    * events come from several clocks.
+   *
    * @return the job, if it is new
    */
   synchronized Optional<JobId> applyFromPeer(JobId id, Job job, long nowMs) {

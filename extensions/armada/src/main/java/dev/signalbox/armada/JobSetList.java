@@ -27,7 +27,8 @@ final class JobSetList {
   private final JobSets sets;
   private final Peers peers;
 
-  JobSetList(JobCache cache, EventStreams streams, CacheStorage storage, JobSets sets, Peers peers) {
+  JobSetList(
+      JobCache cache, EventStreams streams, CacheStorage storage, JobSets sets, Peers peers) {
     this.cache = cache;
     this.streams = streams;
     this.storage = storage;
@@ -77,6 +78,7 @@ final class JobSetList {
 
   /**
    * Evicts a job set from the caches of all servers.
+   *
    * @throws IllegalArgumentException with a message for the caller, if there is no such job set
    */
   ForgetArmadaJobSetResponse forget(ForgetArmadaJobSetRequest request) {

@@ -47,6 +47,7 @@ final class JobsApi {
 
   /**
    * A stale response, used while Armada is unreachable.
+   *
    * @param age trailers that say how old it is
    */
   record OldAnswer(byte[] answer, Metadata age) {}
@@ -126,7 +127,8 @@ final class JobsApi {
       statuses.answer.putJobStates(text, job.get().state());
       if (!job.get().ended()) {
         statuses.fresh &= sets.fresh(jobSet.get());
-        jobSet.get()
+        jobSet
+            .get()
             .subscription()
             .stale()
             .ifPresent(stale -> statuses.asOfMs = Math.min(statuses.asOfMs, stale.asOfMs()));

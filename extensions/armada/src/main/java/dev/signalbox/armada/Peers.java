@@ -12,6 +12,7 @@ public interface Peers {
 
   /**
    * Another server.
+   *
    * @param gone called if the server is unreachable, so that a different one is used for a while
    */
   record Peer(Channel channel, Runnable gone) {}

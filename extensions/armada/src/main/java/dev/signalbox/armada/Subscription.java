@@ -22,13 +22,14 @@ final class Subscription {
 
   /**
    * The timeouts of a subscription.
+   *
    * @param idleMs the stream is closed after this long without a query
    * @param silenceMs a silent stream is reopened after one to two times this, because it has no
-   * heartbeat and may be dead
+   *     heartbeat and may be dead
    * @param retryMinMs the delay after the first failure; doubles with each failure
    * @param holdMs how long a query waits for a catch-up
    * @param freshMs how long the cache stays fresh after its stream breaks; Armada's own view can
-   * lag too
+   *     lag too
    */
   record Timeouts(
       long idleMs, long silenceMs, long retryMinMs, long retryMaxMs, long holdMs, long freshMs) {
@@ -37,6 +38,7 @@ final class Subscription {
 
   /**
    * Why the cached state may be outdated.
+   *
    * @param asOfMs when it was last known to be current; 0 if it never caught up
    * @param brokenMs when events stopped arriving
    */

@@ -99,6 +99,7 @@ final class TokenService {
 
   /**
    * How long to reuse a token.
+   *
    * @param seconds the lifetime that the service reported, or 0
    */
   static Duration goodFor(long seconds) {

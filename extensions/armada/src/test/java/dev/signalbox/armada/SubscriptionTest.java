@@ -3,9 +3,9 @@ package dev.signalbox.armada;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.api.armada.EventStreamMessage;
-import dev.signalbox.armada.Subscription.Timeouts;
 import dev.signalbox.armada.Subscription.Stale;
 import dev.signalbox.armada.Subscription.Step;
+import dev.signalbox.armada.Subscription.Timeouts;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 

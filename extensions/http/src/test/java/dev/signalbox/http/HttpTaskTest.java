@@ -1,27 +1,28 @@
 package dev.signalbox.http;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.api.Test;
+
 import static org.assertj.core.api.Assertions.assertThat;
-import com.sun.net.httpserver.HttpServer;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import dev.signalbox.spi.task.TaskContext;
+import dev.signalbox.spi.task.TaskProgram;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.nio.charset.StandardCharsets;
-import java.io.IOException;
-import java.util.List;
 import java.nio.file.Path;
-import org.junit.jupiter.api.io.TempDir;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import dev.signalbox.spi.task.TaskProgram;
-import dev.signalbox.spi.task.TaskContext;
-import java.io.ByteArrayOutputStream;
-import java.io.PrintStream;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
-
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class HttpTaskTest {
   @TempDir Path directory;
@@ -33,7 +34,9 @@ class HttpTaskTest {
   HttpTaskTest() throws IOException {}
 
   private HttpServer start() throws IOException {
-    HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0, "/", this::respond);
+    HttpServer server =
+        HttpServer.create(
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0, "/", this::respond);
     server.start();
     return server;
   }
@@ -50,13 +53,22 @@ class HttpTaskTest {
 
   private void respond(HttpExchange exchange) throws IOException {
     try (exchange) {
-      received.add("%s %s key=%s body=%s".formatted(exchange.getRequestMethod(), exchange.getRequestURI(), exchange.getRequestHeaders().getFirst("X-Key"), new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8)));
+      received.add(
+          "%s %s key=%s body=%s"
+              .formatted(
+                  exchange.getRequestMethod(),
+                  exchange.getRequestURI(),
+                  exchange.getRequestHeaders().getFirst("X-Key"),
+                  new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8)));
       String path = exchange.getRequestURI().getPath();
-      String location = Map.of("/moved", "/away", "/away", url(other, "/"), "/loop", "/loop").get(path);
+      String location =
+          Map.of("/moved", "/away", "/away", url(other, "/"), "/loop", "/loop").get(path);
       if (location != null) {
         exchange.getResponseHeaders().add("Location", location);
       }
-      exchange.sendResponseHeaders(location != null ? 302 : path.equals("/missing") ? 404 : 200, path.equals("/cut") ? 100 : 4);
+      exchange.sendResponseHeaders(
+          location != null ? 302 : path.equals("/missing") ? 404 : 200,
+          path.equals("/cut") ? 100 : 4);
       exchange.getResponseBody().write("text".getBytes(StandardCharsets.UTF_8));
       exchange.getResponseBody().flush();
     }
@@ -65,12 +77,20 @@ class HttpTaskTest {
   private void run(String path, Map<String, String> more) throws Exception {
     Map<String, String> settings = new TreeMap<>(more);
     settings.put("url", url(service, path));
-    TaskProgram.run("http", new TaskContext(settings, directory, new PrintStream(log, true, StandardCharsets.UTF_8), directory.resolve("outputs")));
+    TaskProgram.run(
+        "http",
+        new TaskContext(
+            settings,
+            directory,
+            new PrintStream(log, true, StandardCharsets.UTF_8),
+            directory.resolve("outputs")));
   }
 
   @Test
   void textArrivesUnchanged() throws Exception {
-    run("/a?x=1#part", Map.of("query.q r", "a&b=é+#", "headers.X-Key", "k\n", "body", "é\n", "save", "out/file"));
+    run(
+        "/a?x=1#part",
+        Map.of("query.q r", "a&b=é+#", "headers.X-Key", "k\n", "body", "é\n", "save", "out/file"));
     assertThat(received).containsExactly("POST /a?x=1&q%20r=a%26b%3D%C3%A9%2B%23 key=k body=é\n");
     assertThat(directory.resolve("out/file")).hasContent("text");
     assertThat(directory.resolve("outputs")).hasContent("status:=200\nbytes:=4");
@@ -80,7 +100,8 @@ class HttpTaskTest {
   @Test
   void headersFollowARedirectOnlyWithinTheOrigin() throws Exception {
     run("/moved", Map.of("headers.X-Key", "k"));
-    assertThat(received).containsExactly("GET /moved key=k body=", "GET /away key=k body=", "GET / key=null body=");
+    assertThat(received)
+        .containsExactly("GET /moved key=k body=", "GET /away key=k body=", "GET / key=null body=");
     assertThat(log.toString(StandardCharsets.UTF_8)).isEqualTo("text");
   }
 
@@ -95,7 +116,8 @@ class HttpTaskTest {
     "/, save, ../file, inside the working directory, 0",
     "/, pages, 2, too old, 0"
   })
-  void aFailureSaysWhyAndSavesNothing(String path, String key, String value, String message, int requests) {
+  void aFailureSaysWhyAndSavesNothing(
+      String path, String key, String value, String message, int requests) {
     Map<String, String> settings = new TreeMap<>(Map.of("save", "file"));
     settings.put(key, value);
     assertThatThrownBy(() -> run(path, settings)).hasMessageContaining(message);

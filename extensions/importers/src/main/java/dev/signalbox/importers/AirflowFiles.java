@@ -1,12 +1,12 @@
 package dev.signalbox.importers;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
-import dev.signalbox.importers.AirflowTranslation.Dag;
-import dev.signalbox.importers.AirflowTranslation.Finding;
 import dev.signalbox.cli.source.ImportedSources;
 import dev.signalbox.cli.source.InputFile;
 import dev.signalbox.cli.source.JobDirectory;
 import dev.signalbox.core.text.LineDifference;
+import dev.signalbox.importers.AirflowTranslation.Dag;
+import dev.signalbox.importers.AirflowTranslation.Finding;
 import java.io.IOException;
 import java.nio.file.FileVisitOption;
 import java.nio.file.Files;

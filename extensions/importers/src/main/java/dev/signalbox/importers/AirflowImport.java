@@ -1,8 +1,6 @@
 package dev.signalbox.importers;
 
 import dev.signalbox.cli.command.importer.AirflowOptions;
-import dev.signalbox.cli.command.importer.ImportCommand;
-import dev.signalbox.importers.AirflowTranslation.Finding;
 import dev.signalbox.cli.session.ProcessContext;
 import dev.signalbox.cli.session.TargetOptions;
 import dev.signalbox.cli.source.AssetFiles;
@@ -10,6 +8,7 @@ import dev.signalbox.cli.source.JobDirectory;
 import dev.signalbox.cli.terminal.CliException;
 import dev.signalbox.cli.terminal.ExitCode;
 import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.importers.AirflowTranslation.Finding;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -18,8 +17,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /** Runs {@code signalbox import airflow}. */
 record AirflowImport(AirflowOptions options) {
@@ -38,7 +35,8 @@ record AirflowImport(AirflowOptions options) {
       throw CliException.invalid("--airflow-version", options.version, "2 or 3");
     }
     Map<String, String> request = request(context, namespace, directory);
-    AirflowTranslation translation = new AirflowTranslator(context, options.python).translate(request);
+    AirflowTranslation translation =
+        new AirflowTranslator(context, options.python).translate(request);
     if (translation.jobs().isEmpty() && translation.problems().isEmpty()) {
       throw CliException.usage(ErrorCode.CLI_FILE_NOT_FOUND, "no DAG was found in " + options.dags);
     }
@@ -79,7 +77,9 @@ record AirflowImport(AirflowOptions options) {
         "worker_python",
         options.workerPython,
         "start",
-        options.start.isEmpty() ? "" : Instant.ofEpochMilli(Importers.startMs(options.start)).toString(),
+        options.start.isEmpty()
+            ? ""
+            : Instant.ofEpochMilli(Importers.startMs(options.start)).toString(),
         "connections",
         existing(context, options.connections),
         "variables",

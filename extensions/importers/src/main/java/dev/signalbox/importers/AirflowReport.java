@@ -2,8 +2,8 @@ package dev.signalbox.importers;
 
 import com.fasterxml.jackson.databind.cfg.EnumFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import dev.signalbox.importers.AirflowTranslation.Finding;
 import dev.signalbox.cli.text.Cells;
+import dev.signalbox.importers.AirflowTranslation.Finding;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;

@@ -1,10 +1,10 @@
 package dev.signalbox.importers;
 
 import dev.signalbox.cli.command.importer.ImportExtension;
-import dev.signalbox.importers.AirflowTranslation.Finding;
 import dev.signalbox.cli.session.ProcessContext;
 import dev.signalbox.cli.terminal.CliException;
 import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.importers.AirflowTranslation.Finding;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -20,7 +20,6 @@ import java.util.function.Consumer;
  * secrets in its environment.
  */
 record CommitImport(ImportExtension.SyncSettings settings) {
-
 
   /** Writes the job files into the checkout, which is the context's directory. */
   void run(ProcessContext context, String dags, String namespace, Consumer<String> log)
@@ -41,11 +40,19 @@ record CommitImport(ImportExtension.SyncSettings settings) {
     request.put("version", settings.version());
     request.put("start", settings.start());
     request.put("synced", "true");
-    AirflowTranslation translation = new AirflowTranslator(context, settings.python()).translate(request);
+    AirflowTranslation translation =
+        new AirflowTranslator(context, settings.python()).translate(request);
     List<Finding> problems = new ArrayList<>(translation.problems());
     AirflowFiles.Result files = new AirflowFiles(jobs, false, problems::add).update(translation);
     var needs = new AirflowNeeds(translation.needs(), namespace).items();
-    new AirflowReport(ImportExtension.SYNCED_JOBS, false, files.jobs(), List.of(), problems, translation.notes(), needs)
+    new AirflowReport(
+            ImportExtension.SYNCED_JOBS,
+            false,
+            files.jobs(),
+            List.of(),
+            problems,
+            translation.notes(),
+            needs)
         .text()
         .lines()
         // Remove the "new" markers: the output directory starts empty, so every job looks new.

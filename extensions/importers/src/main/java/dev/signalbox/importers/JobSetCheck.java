@@ -1,5 +1,6 @@
 package dev.signalbox.importers;
 
+import dev.signalbox.core.run.StoredTexts;
 import dev.signalbox.cli.source.ExtendedProblems;
 import dev.signalbox.cli.source.InputFile;
 import dev.signalbox.core.job.Assets;
@@ -59,7 +60,7 @@ final class JobSetCheck {
       List<String> named = new ArrayList<>();
       Optional<String> problem =
           rest.problem(
-              FeatureLevel.CURRENT,
+              new StoredTexts(),
               name -> {
                 named.add(name);
                 return name;

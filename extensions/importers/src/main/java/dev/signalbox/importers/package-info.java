@@ -1,4 +1,7 @@
-/** Reads crontabs, Optimus projects and Airflow DAGs from disk, and writes their job files. Must not know the server. */
+/**
+ * Reads crontabs, Optimus projects and Airflow DAGs from disk, and writes their job files. Must not
+ * know the server.
+ */
 @NullMarked
 package dev.signalbox.importers;
 

@@ -1,7 +1,5 @@
 package dev.signalbox.kubernetes;
 
-import dev.signalbox.server.worker.PodExtension;
-import dev.signalbox.server.worker.ServerPort;
 import dev.signalbox.api.v1.Check;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.kubernetes.argo.Workflows;
@@ -12,6 +10,8 @@ import dev.signalbox.kubernetes.pod.Workload;
 import dev.signalbox.server.platform.config.KubernetesConfig;
 import dev.signalbox.server.service.common.Suspensions;
 import dev.signalbox.server.service.secret.DataSources;
+import dev.signalbox.server.worker.PodExtension;
+import dev.signalbox.server.worker.ServerPort;
 import dev.signalbox.wire.doctor.Checks;
 import dev.signalbox.wire.doctor.Probes;
 import dev.signalbox.worker.engine.container.SqlContainers;
@@ -28,7 +28,6 @@ public final class KubernetesExtension implements PodExtension {
   private static final String KUBERNETES_ADVICE =
       "Check kubernetes.config, its credentials, and the network to the API server.";
 
-
   @Override
   public void addToWorker(Host host) throws IOException {
     KubernetesEngine.Config engine = config(host, SqlContainers.NONE, _ -> false);
@@ -37,21 +36,39 @@ public final class KubernetesExtension implements PodExtension {
   }
 
   @Override
-  public Suspensions addToServer(Host host, SqlContainers sql, CompletableFuture<ServerPort> server, DataSources sources) throws IOException {
+  public Suspensions addToServer(
+      Host host, SqlContainers sql, CompletableFuture<ServerPort> server, DataSources sources)
+      throws IOException {
     var runs = new WorkflowRuns(server, sources);
     KubernetesEngine.Config engine = config(host, sql, run -> runs.end(run).isPresent());
     Pods pods = new Pods(engine.place(), host.cluster());
-    Optional<Workflows> argo = host.config().engines().argo().map(of -> new Workflows(of, pods, runs));
+    Optional<Workflows> argo =
+        host.config().engines().argo().map(of -> new Workflows(of, pods, runs));
     add(host, engine, pods, argo.isPresent() ? argo.get() : pods.single());
-    return argo.map(all -> new Suspensions(all::suspend, all::isSuspended)).orElse(Suspensions.NONE);
+    return argo.map(all -> new Suspensions(all::suspend, all::isSuspended))
+        .orElse(Suspensions.NONE);
   }
 
-  private static void add(Host host, KubernetesEngine.Config engine, Pods pods, Workload.Kind workflows) {
-    host.worker().with(List.of(EngineKinds.POD), host.staging().around(EngineKinds.POD, listener -> new KubernetesEngine(engine, pods, workflows, listener)));
+  private static void add(
+      Host host, KubernetesEngine.Config engine, Pods pods, Workload.Kind workflows) {
+    host.worker()
+        .with(
+            List.of(EngineKinds.POD),
+            host.staging()
+                .around(
+                    EngineKinds.POD,
+                    listener -> new KubernetesEngine(engine, pods, workflows, listener)));
   }
 
-  private static KubernetesEngine.Config config(Host host, SqlContainers sql, Predicate<RunId> runHasEnded) throws IOException {
-    return new KubernetesEngine.Config(host.config().worker().kubernetes().orElseThrow(), host.dataDir().member(), host.dataDir().dir("worker"), host.config().outputMax().value(), sql, runHasEnded);
+  private static KubernetesEngine.Config config(
+      Host host, SqlContainers sql, Predicate<RunId> runHasEnded) throws IOException {
+    return new KubernetesEngine.Config(
+        host.config().worker().kubernetes().orElseThrow(),
+        host.dataDir().member(),
+        host.dataDir().dir("worker"),
+        host.config().outputMax().value(),
+        sql,
+        runHasEnded);
   }
 
   @Override
@@ -122,5 +139,4 @@ public final class KubernetesExtension implements PodExtension {
     }
     return checks;
   }
-
 }

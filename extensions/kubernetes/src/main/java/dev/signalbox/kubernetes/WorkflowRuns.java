@@ -1,6 +1,5 @@
 package dev.signalbox.kubernetes;
 
-import dev.signalbox.server.worker.ServerPort;
 import dev.signalbox.api.v1.RetryOptions;
 import dev.signalbox.api.v1.RunRequest;
 import dev.signalbox.core.access.StoredSource;
@@ -15,12 +14,13 @@ import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.run.StopCause;
 import dev.signalbox.core.validation.Engines;
+import dev.signalbox.kubernetes.argo.Runs;
 import dev.signalbox.server.rpc.ApiErrors;
 import dev.signalbox.server.rpc.Caller;
 import dev.signalbox.server.rpc.ServiceException;
 import dev.signalbox.server.service.secret.DataSources;
+import dev.signalbox.server.worker.ServerPort;
 import dev.signalbox.sql.split.Steps;
-import dev.signalbox.kubernetes.argo.Runs;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

@@ -1,13 +1,14 @@
 package dev.signalbox.kubernetes;
 
-import dev.signalbox.api.v1.Check;
-import dev.signalbox.kubernetes.pod.KubernetesProbe;
-import java.util.List;
-import org.junit.jupiter.api.Test;
 import static dev.signalbox.api.v1.Check.Status.FAILED;
 import static dev.signalbox.api.v1.Check.Status.OK;
 import static dev.signalbox.api.v1.Check.Status.WARNING;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.signalbox.api.v1.Check;
+import dev.signalbox.kubernetes.pod.KubernetesProbe;
+import java.util.List;
+import org.junit.jupiter.api.Test;
 
 class KubernetesChecksTest {
   private static List<Check.Status> kubernetes(KubernetesProbe.Facts facts, boolean argo) {
@@ -27,5 +28,4 @@ class KubernetesChecksTest {
     assertThat(kubernetes(new KubernetesProbe.Facts("v1", none, none, none, false), true))
         .containsExactly(OK, FAILED);
   }
-
 }

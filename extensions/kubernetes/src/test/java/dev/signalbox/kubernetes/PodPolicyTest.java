@@ -1,16 +1,17 @@
 package dev.signalbox.kubernetes;
 
-import dev.signalbox.worker.engine.container.RestrictedOrders;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.signalbox.kubernetes.pod.PodSpecs;
 import dev.signalbox.worker.engine.AttemptOrder;
 import dev.signalbox.worker.engine.container.CannotRunException;
+import dev.signalbox.worker.engine.container.RestrictedOrders;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.SecurityContext;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
 
 class PodPolicyTest extends RestrictedOrders {
   private static PodSpec pod(AttemptOrder order) throws CannotRunException {
@@ -35,5 +36,4 @@ class PodPolicyTest extends RestrictedOrders {
     PodSpec pod = pod(order(command().withRunsOn("argo")));
     assertThat(pod.getContainers().getLast().getSecurityContext().getRunAsUser()).isEqualTo(61_001);
   }
-
 }

@@ -1,7 +1,7 @@
 package dev.signalbox.s3;
 
-import dev.signalbox.server.platform.bucket.BucketException;
 import com.google.protobuf.ByteString;
+import dev.signalbox.server.platform.bucket.BucketException;
 import java.io.IOException;
 import java.io.OutputStream;
 

@@ -1,8 +1,8 @@
 package dev.signalbox.s3;
 
+import com.google.protobuf.ByteString;
 import dev.signalbox.server.platform.bucket.Bucket;
 import dev.signalbox.server.platform.bucket.BucketException;
-import com.google.protobuf.ByteString;
 import dev.signalbox.server.platform.config.BucketUrl;
 import dev.signalbox.server.platform.config.PasswordReference;
 import dev.signalbox.server.platform.config.S3Config;

@@ -1,10 +1,10 @@
 package dev.signalbox.s3;
+
 import dev.signalbox.server.platform.bucket.Bucket;
 import dev.signalbox.server.platform.bucket.BucketExtension;
-import dev.signalbox.server.platform.config.S3Config;
 import dev.signalbox.server.platform.config.BucketUrl;
+import dev.signalbox.server.platform.config.S3Config;
 import java.io.IOException;
-
 
 public final class S3Extension implements BucketExtension {
   @Override

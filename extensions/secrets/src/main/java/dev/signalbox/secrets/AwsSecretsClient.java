@@ -1,9 +1,9 @@
 package dev.signalbox.secrets;
 
-import dev.signalbox.server.security.identity.StoreClient;
 import dev.signalbox.core.auth.SecretStore;
 import dev.signalbox.server.platform.tls.Pem;
 import dev.signalbox.server.platform.tls.TrustedRoots;
+import dev.signalbox.server.security.identity.StoreClient;
 import java.io.IOException;
 import java.net.URI;
 import java.security.GeneralSecurityException;

@@ -1,6 +1,5 @@
 package dev.signalbox.secrets;
 
-import dev.signalbox.server.security.identity.StoreClient;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
@@ -8,6 +7,7 @@ import com.google.common.base.Throwables;
 import dev.signalbox.core.auth.SecretStore;
 import dev.signalbox.server.platform.tls.Pem;
 import dev.signalbox.server.platform.tls.TrustedRoots;
+import dev.signalbox.server.security.identity.StoreClient;
 import dev.signalbox.wire.ClusterTrust;
 import java.io.IOException;
 import java.net.ConnectException;

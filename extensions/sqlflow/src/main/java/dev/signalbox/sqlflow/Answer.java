@@ -60,7 +60,9 @@ final class Answer implements PageRule, AutoCloseable {
   private boolean logged;
   private boolean picture;
 
-  /** @param large limits the number of concurrent large responses */
+  /**
+   * @param large limits the number of concurrent large responses
+   */
   Answer(int bytesMax, Semaphore large, FetchState state) {
     this.large = large;
     this.bytesMax = bytesMax - RESERVED_BYTES;
@@ -108,6 +110,7 @@ final class Answer implements PageRule, AutoCloseable {
 
   /**
    * Builds the response, adding buffered messages and any end-of-result marker.
+   *
    * @param ended whether the run has ended
    * @param succeeded whether the run succeeded, so that no error follows
    */

@@ -11,12 +11,13 @@ import java.util.BitSet;
 /**
  * A client's fetch position. The client echoes it in two strings: {@code step_id} holds the run's
  * token, and {@code step_phase} the other fields.
+ *
  * @param token the position after the output sent so far
  * @param rows the row count of the unfinished result, which the client buffers until it ends
  * @param unsigned the indexes of that result's unsigned columns
  * @param report the program's error output so far, which is sent when the run ends
  * @param results how much of the results the client has received, to avoid duplicates if a new
- * attempt takes over the task's running Kubernetes pods
+ *     attempt takes over the task's running Kubernetes pods
  * @param picture whether the next row holds an SVG image instead of data
  */
 record FetchState(

@@ -1,6 +1,5 @@
 package dev.signalbox.sqlflow;
 
-import dev.signalbox.server.rpc.ProgramEnded;
 import com.google.protobuf.util.Durations;
 import dev.signalbox.api.sqlflow.FetchRequest;
 import dev.signalbox.api.sqlflow.FetchResponse;
@@ -28,6 +27,7 @@ import dev.signalbox.server.rpc.ApiErrors;
 import dev.signalbox.server.rpc.Caller;
 import dev.signalbox.server.rpc.OperationTable;
 import dev.signalbox.server.rpc.Presence;
+import dev.signalbox.server.rpc.ProgramEnded;
 import dev.signalbox.server.rpc.ServiceException;
 import dev.signalbox.server.rpc.SqlFlowJobIds;
 import dev.signalbox.server.service.Services;
@@ -49,7 +49,9 @@ public final class SqlFlowService {
   private final Semaphore large;
   private final SqlFlowJobIds jobIds;
 
-  /** @param blocking the executor for blocking work, such as one virtual thread per task */
+  /**
+   * @param blocking the executor for blocking work, such as one virtual thread per task
+   */
   public SqlFlowService(
       Services service, SqlFlowLimits limits, SqlFlowJobIds jobIds, Executor blocking) {
     this.jobIds = jobIds;
@@ -137,12 +139,14 @@ public final class SqlFlowService {
 
   /**
    * Long-polls for a program's new output. It responds when
+   *
    * <ul>
-   * <li>the program has ended,
-   * <li>the response is full, or one result has ended and the next begins,
-   * <li>a log line has waited for {@link SqlFlowLimits#logDelayMax}, or
-   * <li>{@link SqlFlowLimits#waitMax} has passed.
+   *   <li>the program has ended,
+   *   <li>the response is full, or one result has ended and the next begins,
+   *   <li>a log line has waited for {@link SqlFlowLimits#logDelayMax}, or
+   *   <li>{@link SqlFlowLimits#waitMax} has passed.
    * </ul>
+   *
    * @throws ProgramEnded if the program failed or was cancelled, once all its output has been sent
    */
   public FetchResponse fetch(Caller caller, FetchRequest request, Presence client)

@@ -1,9 +1,5 @@
 package dev.signalbox.sqlflow;
 
-import dev.signalbox.server.rpc.OperationTable;
-import dev.signalbox.server.service.Services;
-import dev.signalbox.server.rpc.SqlFlowJobIds;
-import dev.signalbox.server.transport.grpc.GrpcFixture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -19,6 +15,10 @@ import dev.signalbox.core.run.RunState;
 import dev.signalbox.rows.output.Frame;
 import dev.signalbox.rows.output.StreamKind;
 import dev.signalbox.rows.output.Value;
+import dev.signalbox.server.rpc.OperationTable;
+import dev.signalbox.server.rpc.SqlFlowJobIds;
+import dev.signalbox.server.service.Services;
+import dev.signalbox.server.transport.grpc.GrpcFixture;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
@@ -125,7 +125,8 @@ final class SqlFlowCallsTest extends GrpcFixture {
 
   @Override
   protected void registerMore(OperationTable table, Services service) {
-    new SqlFlowService(service, SqlFlowLimits.DEFAULT, new SqlFlowJobIds(new byte[32]), threads).register(table);
+    new SqlFlowService(service, SqlFlowLimits.DEFAULT, new SqlFlowJobIds(new byte[32]), threads)
+        .register(table);
   }
 
   private FetchRequest submit(String sql) {

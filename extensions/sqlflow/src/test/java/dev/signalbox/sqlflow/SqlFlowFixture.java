@@ -1,6 +1,5 @@
 package dev.signalbox.sqlflow;
 
-import dev.signalbox.server.rpc.ProgramEnded;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.signalbox.api.sqlflow.FetchRequest;
@@ -19,6 +18,7 @@ import dev.signalbox.rows.output.StreamKind;
 import dev.signalbox.rows.output.Value;
 import dev.signalbox.server.rpc.Caller;
 import dev.signalbox.server.rpc.Presence;
+import dev.signalbox.server.rpc.ProgramEnded;
 import dev.signalbox.server.rpc.ServiceException;
 import dev.signalbox.server.rpc.ServiceLimits;
 import dev.signalbox.server.rpc.SqlFlowJobIds;

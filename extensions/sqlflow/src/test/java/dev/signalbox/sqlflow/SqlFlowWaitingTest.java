@@ -1,6 +1,5 @@
 package dev.signalbox.sqlflow;
 
-import dev.signalbox.server.rpc.ProgramEnded;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.api.sqlflow.FetchRequest;
@@ -16,6 +15,7 @@ import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.token.Token;
 import dev.signalbox.server.rpc.Caller;
 import dev.signalbox.server.rpc.Presence;
+import dev.signalbox.server.rpc.ProgramEnded;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

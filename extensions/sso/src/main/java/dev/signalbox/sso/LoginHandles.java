@@ -11,8 +11,9 @@ import java.util.function.Supplier;
 /**
  * Encrypts the state of a login in progress into an opaque string, the handle. The client sends it
  * back with the next step, and any server can decrypt it.
+ *
  * @param seal the cipher, created on first use because setting up cryptography would slow the
- * server's start
+ *     server's start
  */
 record LoginHandles(Supplier<SecretSeal> seal, InstantSource clock) {
   /**

@@ -1,6 +1,5 @@
 package dev.signalbox.sso;
 
-import dev.signalbox.server.platform.tls.SecureUrls;
 import com.nimbusds.common.contenttype.ContentType;
 import com.nimbusds.jose.jwk.JWKSet;
 import com.nimbusds.oauth2.sdk.AuthorizationCode;
@@ -29,6 +28,7 @@ import com.nimbusds.openid.connect.sdk.OIDCTokenResponse;
 import com.nimbusds.openid.connect.sdk.op.OIDCProviderMetadata;
 import com.nimbusds.openid.connect.sdk.token.OIDCTokens;
 import dev.signalbox.core.auth.SsoProvider;
+import dev.signalbox.server.platform.tls.SecureUrls;
 import dev.signalbox.server.rpc.ServiceException;
 import java.net.URI;
 import java.time.Duration;
@@ -200,7 +200,9 @@ final class OidcClient {
     requireSuccess(response);
     try {
       var body = response.getBodyAsJSONObject();
-      body.putIfAbsent("verification_uri", body.get("verification_url")); // Google calls this field verification_url.
+      body.putIfAbsent(
+          "verification_uri",
+          body.get("verification_url")); // Google calls this field verification_url.
       var started = DeviceAuthorizationSuccessResponse.parse(body);
       return new Device(
           started.getDeviceCode().getValue(),

@@ -1,16 +1,12 @@
 package dev.signalbox.sso;
 
-import dev.signalbox.server.platform.tls.SecureUrls;
-import com.google.common.net.InetAddresses;
 import dev.signalbox.server.platform.config.PublicUrl;
+import dev.signalbox.server.platform.tls.SecureUrls;
 import java.net.URI;
-import java.net.URISyntaxException;
-import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** Validates the addresses that single sign-on uses. */
 final class Urls {
-
 
   private static final String DEFAULT_NEXT = "/ui/";
 
@@ -19,10 +15,6 @@ final class Urls {
       Pattern.compile("(?i)^[^?#]*(/|%2f|%5c)(\\.|%2e){2}([/?#;]|%2f|%5c|$)");
 
   private Urls() {}
-
-
-
-
 
   static String issuer(String text) {
     if (!SecureUrls.isSecureBase(text)) {
@@ -55,15 +47,14 @@ final class Urls {
     return SecureUrls.parse(text)
         .map(URI::toASCIIString)
         .filter(
-            path -> path.startsWith("/") && !path.startsWith("//") && path.length() <= SecureUrls.CHARS_MAX)
+            path ->
+                path.startsWith("/")
+                    && !path.startsWith("//")
+                    && path.length() <= SecureUrls.CHARS_MAX)
         .filter(path -> !PARENT.matcher(path).find())
         .orElseThrow(
             () ->
                 SsoErrors.invalid(
                     "next must be a path on this server, such as /ui/runs, in at most 1024 characters"));
   }
-
-
-
-
 }

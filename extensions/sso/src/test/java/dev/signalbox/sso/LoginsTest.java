@@ -323,9 +323,11 @@ final class LoginsTest {
     assertLoginFails("SB-SSO-503", "/token", "exceeds");
 
     provider.stall("/device_authorization");
-    Logins withShortTimeout = sso.server(new ProviderHttp.Limits(Duration.ofMillis(300), 10_000, 1));
+    Logins withShortTimeout =
+        sso.server(new ProviderHttp.Limits(Duration.ofMillis(300), 10_000, 1));
     for (int n = 0; n < 2; n++) {
-      assertThatThrownBy(withShortTimeout::startDevice).hasMessageContaining("did not respond within");
+      assertThatThrownBy(withShortTimeout::startDevice)
+          .hasMessageContaining("did not respond within");
     }
     provider.close();
     assertLoginFails("SB-SSO-503", provider.issuer());

@@ -90,6 +90,7 @@ public final class ArrowStream implements AutoCloseable {
 
   /**
    * Adds a row. After an exception, the stream rejects rows and writes no end marker.
+   *
    * @throws UnfitValueException if a value does not fit its column's Arrow type
    * @throws IllegalArgumentException if the row has the wrong number of values
    */
@@ -105,6 +106,7 @@ public final class ArrowStream implements AutoCloseable {
 
   /**
    * Adds packed rows; see {@link #row(List)}. Strings and bytes are copied once, without decoding.
+   *
    * @param packed in the format of {@link FrameCodec#packRows}
    * @param rowsMax the maximum number of rows to add
    * @return the row count

@@ -18,6 +18,7 @@ import org.apache.arrow.flatbuf.Type;
 
 /**
  * A type in an Arrow schema.
+ *
  * @param tag its tag in Arrow's {@code Type} union
  * @param label its name in messages
  * @param table writes the type's FlatBuffers table, and returns the offset

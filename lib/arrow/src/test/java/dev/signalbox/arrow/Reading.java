@@ -35,7 +35,8 @@ record Reading(List<Field> fields, List<List<@Nullable Object>> columns, List<In
           FieldVector vector = root.getVector(i);
           vector.validate();
           if (!(vector instanceof DecimalVector)) {
-            vector.validateFull(); // Arrow's validation rejects decimals that use their full precision.
+            vector.validateFull(); // Arrow's validation rejects decimals that use their full
+            // precision.
           }
           for (int row = 0; row < root.getRowCount(); row++) {
             columns.get(i).add(vector.getObject(row));

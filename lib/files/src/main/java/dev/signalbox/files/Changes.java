@@ -12,6 +12,7 @@ import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 /**
  * Records how a task's artifacts differ from those of its upstream tasks. This is a stored format:
  * the archive's first entry, with a keyword and a name on each line.
+ *
  * @param upstream the tasks whose files this task may replace
  * @param deleted files that the task received and deleted
  * @param unchanged files in the archive that the task received and did not change

@@ -11,6 +11,7 @@ import java.util.TreeMap;
 public interface AssetSource {
   /**
    * Adds a file, or all files in a directory, to the assets.
+   *
    * @return the contents by path, including all templates; the other files are in {@link #rest}
    * @throws IOException with a message for users, if the path is missing or unreadable
    */
@@ -52,6 +53,7 @@ public interface AssetSource {
 
   /**
    * The files that {@link AssetSource#read} added but did not return.
+   *
    * @param small the contents by path, for files that fit into the log
    * @param large the sizes by path, for the other files
    * @param archive holds the large files; empty until they are uploaded

@@ -48,10 +48,11 @@ public final class JobFile {
 
   /**
    * The context in which a job file is parsed.
+   *
    * @param name the job's name unless the file has one. With a namespace, as in {@code
-   * team-a/nightly} or {@code team-a/}, a file in another namespace is rejected
+   *     team-a/nightly} or {@code team-a/}, a file in another namespace is rejected
    * @param directory the absolute default working directory, and the base for relative ones; empty
-   * if the job runs on another machine
+   *     if the job runs on another machine
    * @param assets supplies the referenced files
    */
   public record Defaults(String name, String directory, AssetSource assets) {
@@ -64,6 +65,7 @@ public final class JobFile {
   public sealed interface Result {
     /**
      * A valid job file.
+     *
      * @param schedule applies only if the job is registered
      * @param alerts applies only if the job is registered
      * @param hints warnings about valid but probably unintended settings

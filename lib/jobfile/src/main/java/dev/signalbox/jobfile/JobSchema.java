@@ -57,21 +57,22 @@ public final class JobSchema {
     object.put("required", required);
     object.put("properties", properties);
     if (tables.equals(List.of(TaskKeys.TABLE)) || tables.equals(List.of(TaskKeys.HOOK))) {
-      object.put(
-          "allOf",
-          restrictions(TaskKeys.TABLE));
+      object.put("allOf", restrictions(TaskKeys.TABLE));
     } else if (tables.contains(JobKeys.SINGLE_TASK)) {
-      object.put(
-          "allOf",
-          restrictions(JobKeys.SINGLE_TASK));
+      object.put("allOf", restrictions(JobKeys.SINGLE_TASK));
     }
     return object;
   }
 
-private static List<Map<String, Object>> restrictions(KeyTable<TaskSpec> table) { return Stream.of(TaskKind.values()).flatMap(kind -> kind.actions().stream().map(action -> restriction(kind, action, table))).toList(); }
+  private static List<Map<String, Object>> restrictions(KeyTable<TaskSpec> table) {
+    return Stream.of(TaskKind.values())
+        .flatMap(kind -> kind.actions().stream().map(action -> restriction(kind, action, table)))
+        .toList();
+  }
 
   /** The schema rule that forbids the keys that this kind of task does not accept. */
-  private static Map<String, Object> restriction(TaskKind kind, String action, KeyTable<TaskSpec> table) {
+  private static Map<String, Object> restriction(
+      TaskKind kind, String action, KeyTable<TaskSpec> table) {
     Map<String, Object> selector = new TreeMap<>(Map.of("required", List.of(action)));
     if (!kind.target().isEmpty()) {
       selector.put("properties", Map.of(action, Map.of("required", List.of(kind.target()))));

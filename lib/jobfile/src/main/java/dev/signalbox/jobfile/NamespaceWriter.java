@@ -18,6 +18,7 @@ public final class NamespaceWriter {
 
   /**
    * Returns the job file with its namespace, or unchanged if it needs none.
+   *
    * @param job the job's full name
    */
   public static String write(String text, String job) {

@@ -80,7 +80,7 @@ class TaskKindTest {
       case LOAD -> "load: a.csv, into: {table: t, mode: replace}";
       case CHECKS -> "checks: {u: [{rows: {min: 1}}]}";
       case EXTENSION -> "greet: {who: world}";
-case FAKE -> "fake: succeed";
+      case FAKE -> "fake: succeed";
       case AWAITED_JOB -> "job: j, separate: true";
       case DETACHED_JOB -> "job: j, wait: false";
       case NESTED_JOB -> "job: j";

@@ -1,32 +1,39 @@
 package dev.signalbox.jobfile;
 
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.api.Test;
-import dev.signalbox.core.queue.Labels;
-import dev.signalbox.core.expression.SecretReferences;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.signalbox.core.codec.ByteWriter;
-import dev.signalbox.core.job.SpecCodec;
-import dev.signalbox.core.level.Feature;
-import dev.signalbox.core.validation.DefaultEngines;
+import dev.signalbox.core.expression.SecretReferences;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.job.SpecCodec;
+import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.queue.Labels;
 import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.core.run.WorkerId;
+import dev.signalbox.core.validation.DefaultEngines;
 import java.util.List;
 import java.util.Map;
-import static org.assertj.core.api.Assertions.assertThat;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests task types from extensions, using {@link GreetTask} as the example. */
 class TaskTypesTest {
-  private static final String JOB = "tasks: {a: {greet: {who: '${secrets.s}', notes: {x.y: '', n: 007}}}}";
-  private static final QueueCommand.RegisterWorker CAPABLE = new QueueCommand.RegisterWorker(new WorkerId("n1"), 1, List.of("gpu", Labels.ofTaskType("greet")));
+  private static final String JOB =
+      "tasks: {a: {greet: {who: '${secrets.s}', notes: {x.y: '', n: 007}}}}";
+  private static final QueueCommand.RegisterWorker CAPABLE =
+      new QueueCommand.RegisterWorker(
+          new WorkerId("n1"), 1, List.of("gpu", Labels.ofTaskType("greet")));
 
   @Test
   void aDefinitionParsesToTheSameJob() {
     JobSpec job = JobDriver.parse(JOB);
-    assertThat(job.tasks().getFirst().action()).isEqualTo(new Action.Extension("greet", Map.of("who", "${secrets.s}", "notes.x.y", "", "notes.n", "007")));
+    assertThat(job.tasks().getFirst().action())
+        .isEqualTo(
+            new Action.Extension(
+                "greet", Map.of("who", "${secrets.s}", "notes.x.y", "", "notes.n", "007")));
     assertThat(JobDriver.parse(JobWriter.yaml(job, 0))).isEqualTo(job);
     assertThat(SecretReferences.names(job.tasks().getFirst())).containsExactly("s");
   }
@@ -55,7 +62,11 @@ class TaskTypesTest {
   }
 
   @ParameterizedTest
-  @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '~',
+      textBlock =
+          """
       a: {greet: {}}                                | is missing the required key "who"
       a: {greet: {who: two words}}                  | must be one word
       a: {greet: {who: [x]}}                        | must be a string

@@ -153,9 +153,7 @@ class TypedValuesTest {
           Resolver.of(
               task,
               new Scope(
-                  Values.of(Map.of("run.time", iso(time))),
-                  List.of(),
-                  rules, ValueRules.CURRENT));
+                  Values.of(Map.of("run.time", iso(time))), List.of(), rules, ValueRules.CURRENT));
       assertThat(resolver.text("${run.time | add " + amount + "d}"))
           .isEqualTo(iso(time.plusDays(amount)));
       assertThat(resolver.text("${run.time | add " + amount + "h | add 6M}"))
@@ -181,7 +179,8 @@ class TypedValuesTest {
         Submission.of(job.spec()).withParams(Map.of("tick", "2040-10-28T01:00:00+02:00"));
     jobs.submit(run.withOrigin(Origin.ofVersion(1)));
     assertThat(jobs.arguments("job")).containsExactly("2040-10-29T01:00:00+01:00");
-    jobs.submit(RunMetadata.repeating(jobs.run(), run, LevelRules.at(FeatureLevel.CURRENT).common()));
+    jobs.submit(
+        RunMetadata.repeating(jobs.run(), run, LevelRules.at(FeatureLevel.CURRENT).common()));
     assertThat(jobs.arguments("job")).containsExactly("2040-10-29T01:00:00+01:00");
   }
 

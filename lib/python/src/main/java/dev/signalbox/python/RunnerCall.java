@@ -20,8 +20,9 @@ import java.util.stream.Stream;
 /**
  * An invocation of the runner, the bundled Python program that executes tasks and compiles Python
  * jobs.
+ *
  * @param params for each argument's name, its value as text and as JSON; a {@code for-each} item
- * also has its exact JSON
+ *     also has its exact JSON
  * @param items a command's arguments, a script, or other input specific to the kind
  */
 public record RunnerCall(

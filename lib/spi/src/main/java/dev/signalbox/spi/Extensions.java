@@ -1,11 +1,12 @@
 package dev.signalbox.spi;
+
+import java.util.Comparator;
 import java.util.List;
 import java.util.ServiceLoader;
-import java.util.Comparator;
-
 
 /**
- * Finds the implementations of an extension interface on the class path. An implementation is a small class without state, which loads its libraries only when they are used.
+ * Finds the implementations of an extension interface on the class path. An implementation is a
+ * small class without state, which loads its libraries only when they are used.
  */
 public final class Extensions {
   private Extensions() {}
@@ -20,6 +21,11 @@ public final class Extensions {
 
   /** Returns the implementation of an interface that every complete installation has. */
   public static <T> T require(Class<T> type) {
-    return all(type).stream().findFirst().orElseThrow(() -> new IllegalStateException("the installation is incomplete: no extension implements " + type.getName()));
+    return all(type).stream()
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new IllegalStateException(
+                    "the installation is incomplete: no extension implements " + type.getName()));
   }
 }

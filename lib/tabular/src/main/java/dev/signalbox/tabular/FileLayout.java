@@ -16,6 +16,7 @@ import java.util.Optional;
 
 /**
  * How to read a file's records.
+ *
  * @param delimiter 0 if the format has none
  * @param keys the column names, if they are not in a header
  * @param undecodable the error for undecodable bytes after the sample

@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 
 /**
  * The names of a file's columns.
+ *
  * @param line the header's line number; the rows come after it
  * @param first the position of the first column, which is 0 except in a spreadsheet
  * @param titles the number of lines with text before the header

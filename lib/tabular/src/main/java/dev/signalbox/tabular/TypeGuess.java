@@ -105,8 +105,9 @@ final class TypeGuess {
 
   /**
    * Returns the inferred type, or ANY if all values are NULL.
+   *
    * @param grows whether later files will be appended, so that a fixed scale needs stronger
-   * evidence
+   *     evidence
    */
   ColumnType type(boolean grows) {
     if (seen.isEmpty()) {

@@ -41,7 +41,8 @@ class SpellingsTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void everyFormatLoadsTheSameRowsOrNamesTheMissingOptionInASample(boolean tableExists) throws IOException {
+  void everyFormatLoadsTheSameRowsOrNamesTheMissingOptionInASample(boolean tableExists)
+      throws IOException {
     checkSpellings(150, tableExists);
   }
 

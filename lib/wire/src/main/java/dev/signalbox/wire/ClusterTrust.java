@@ -84,6 +84,7 @@ public final class ClusterTrust extends X509ExtendedTrustManager {
 
   /**
    * Whether one of these CAs has signed the first certificate, directly or through successor CAs.
+   *
    * @throws CertificateException if the chain names such a CA but fails verification
    */
   public static boolean isIssuedBy(Set<String> clusters, List<X509Certificate> chain)

@@ -27,6 +27,7 @@ public final class Cluster {
 
   /**
    * What this server advertises to the other servers.
+   *
    * @param worker its embedded worker, which has the server's id
    * @param address host:port, where other servers reach it
    * @param seeds addresses to contact while no member is known
@@ -65,6 +66,7 @@ public final class Cluster {
 
   /**
    * Information about this server that higher layers supply.
+   *
    * @param grpc its gRPC listen address
    */
   public record Local(

@@ -1,8 +1,8 @@
 package dev.signalbox.server.cluster;
 
-import dev.signalbox.core.queue.Labels;
 import com.google.protobuf.util.Durations;
 import dev.signalbox.api.v1.ClusterInfo;
+import dev.signalbox.core.queue.Labels;
 import dev.signalbox.core.queue.ReadyQueues;
 import dev.signalbox.server.raft.log.Group.Member;
 import dev.signalbox.server.raft.log.Group.Members;
@@ -29,6 +29,7 @@ public final class ClusterDescription {
 
   /**
    * Describes the cluster from the leader's view.
+   *
    * @param progress the replication progress of each known member
    * @param conditions the health that the members have reported
    */
@@ -94,14 +95,16 @@ public final class ClusterDescription {
   }
 
   /** Adds the workers to a description of the servers. */
-  static ClusterInfo with(ClusterInfo servers, List<WorkerStatus> workers, ReadyQueues readyQueues) {
+  static ClusterInfo with(
+      ClusterInfo servers, List<WorkerStatus> workers, ReadyQueues readyQueues) {
     ClusterInfo.Builder info = servers.toBuilder();
     for (WorkerStatus worker : workers) {
       ClusterInfo.Worker.Builder each =
           info.addWorkersBuilder()
               .setId(worker.id().value())
               .setSlots(worker.slots())
-              .addAllLabels(Labels.withoutTaskTypes(worker.labels())).addAllTaskTypes(Labels.taskTypes(worker.labels()))
+              .addAllLabels(Labels.withoutTaskTypes(worker.labels()))
+              .addAllTaskTypes(Labels.taskTypes(worker.labels()))
               .setDrained(readyQueues.policy().isDrained(worker.id()))
               .setRunning(worker.running());
       readyQueues

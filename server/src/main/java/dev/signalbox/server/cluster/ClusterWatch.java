@@ -27,6 +27,7 @@ public final class ClusterWatch {
 
   /**
    * The values for metrics. Only the leader tracks unreachable servers and counts losses.
+   *
    * @param leaderChanges counted since this server started, as are lost workers and attempts
    */
   public record Counts(
@@ -50,7 +51,9 @@ public final class ClusterWatch {
   private boolean leaderless;
   private List<String> differences = List.of();
 
-  /** @param alertAfter how long a server may be unreachable before an alert, to allow restarts */
+  /**
+   * @param alertAfter how long a server may be unreachable before an alert, to allow restarts
+   */
   public ClusterWatch(Cluster cluster, Replica replica, Duration alertAfter) {
     this.cluster = cluster;
     this.replica = replica;

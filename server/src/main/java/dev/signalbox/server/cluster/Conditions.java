@@ -20,6 +20,7 @@ final class Conditions {
 
   /**
    * A member's latest health report.
+   *
    * @param rejection why it rejects new writes; empty if it accepts them
    * @param lacksRuns whether it has yet to fetch runs that ended before it joined
    * @param settings empty from a worker, or from a release that does not report them

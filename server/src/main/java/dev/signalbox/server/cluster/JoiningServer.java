@@ -53,6 +53,7 @@ public final class JoiningServer {
 
   /**
    * Prepares to join a cluster.
+   *
    * @param members addresses, of which at least one must respond
    * @param token the join token; if present, all calls use TLS
    */
@@ -75,6 +76,7 @@ public final class JoiningServer {
 
   /**
    * Generates a unique id, which the data directory keeps permanently.
+   *
    * @param kind the id's first letter
    */
   public static String newId(String kind) {
@@ -88,6 +90,7 @@ public final class JoiningServer {
 
   /**
    * Requests the cluster's key. It retries for a while, because the members may still be starting.
+   *
    * @param publicKey in Base64; empty without a join token
    * @param founds decides from the failure at each address whether to found a cluster instead
    * @return empty if this server founds the cluster

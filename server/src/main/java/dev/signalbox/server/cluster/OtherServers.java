@@ -15,6 +15,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Lists the cluster's other servers, and calls them one after another.
+ *
  * @param self the id of this server
  */
 public record OtherServers(String self, Group group, MemberChannels channels) {
@@ -29,6 +30,7 @@ public record OtherServers(String self, Group group, MemberChannels channels) {
 
   /**
    * The outcome of asking servers in turn.
+   *
    * @param failures the errors of the servers that were asked before the one with the result
    */
   public record Replies<T>(Optional<T> result, SequencedMap<Member, Exception> failures) {}

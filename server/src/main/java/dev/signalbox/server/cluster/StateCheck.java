@@ -101,7 +101,9 @@ public final class StateCheck {
     return Collections.nCopies(request.getEntriesCount(), 0L);
   }
 
-  /** @param others the hash of each other member, or 0 if it is unknown */
+  /**
+   * @param others the hash of each other member, or 0 if it is unknown
+   */
   static Verdict verdict(long own, List<Long> others) {
     List<Long> all = new ArrayList<>(others);
     all.add(own);

@@ -9,8 +9,9 @@ import java.util.SortedMap;
 /**
  * Decides whether a cluster can raise its feature level, the cluster-wide version that enables new
  * features.
+ *
  * @param builds the software version of every server and worker by id; empty if it has not reported
- * one
+ *     one
  */
 record UpgradePlan(int level, SortedMap<String, Optional<Build>> builds) {
   private static final int BLOCKERS_SHOWN = 10;

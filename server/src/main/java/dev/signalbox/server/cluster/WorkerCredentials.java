@@ -94,6 +94,7 @@ public final class WorkerCredentials {
    * Obtains the worker's first certificate if the server's lease response asks for that. Renews an
    * existing one if it is near expiry or the CA has changed. A failure is logged, and the next call
    * retries.
+   *
    * @return true if the worker got its first certificate, and so must reconnect with TLS
    */
   public boolean refresh(Channel channel, GoOnResponse leaseResponse) {

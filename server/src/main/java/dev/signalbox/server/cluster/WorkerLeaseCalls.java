@@ -87,9 +87,10 @@ public final class WorkerLeaseCalls {
 
   /**
    * Renews the lease of a worker that is connected to this server. May block.
+   *
    * @param seen the index of the latest Raft entry whose effects the worker has received
    * @return the lease's duration, counted from before this call; completes when this server has
-   * applied the Raft log up to both {@code seen} and the leader's index
+   *     applied the Raft log up to both {@code seen} and the leader's index
    */
   public CompletionStage<Optional<Duration>> renew(
       QueueCommand.RegisterWorker worker, Build build, long seen) {

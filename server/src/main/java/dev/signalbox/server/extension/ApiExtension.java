@@ -1,13 +1,13 @@
 package dev.signalbox.server.extension;
-import dev.signalbox.server.platform.ServerContext;
-import dev.signalbox.server.cluster.OtherServers;
-import dev.signalbox.server.service.Services;
-import dev.signalbox.server.security.auth.AuthStore;
-import dev.signalbox.server.rpc.OperationTable;
-import java.io.IOException;
-import dev.signalbox.wire.doctor.Probes;
-import dev.signalbox.server.platform.config.ServerConfig;
 
+import dev.signalbox.server.cluster.OtherServers;
+import dev.signalbox.server.platform.ServerContext;
+import dev.signalbox.server.platform.config.ServerConfig;
+import dev.signalbox.server.rpc.OperationTable;
+import dev.signalbox.server.security.auth.AuthStore;
+import dev.signalbox.server.service.Services;
+import dev.signalbox.wire.doctor.Probes;
+import java.io.IOException;
 
 /** Serves API calls. They pass the dispatcher, which authorizes, audits and measures them. */
 public interface ApiExtension {
@@ -24,7 +24,8 @@ public interface ApiExtension {
   }
 
   /**
-   * Called while a server starts, before its log is replayed. Add metrics, and resources to close, to the host's context.
+   * Called while a server starts, before its log is replayed. Add metrics, and resources to close,
+   * to the host's context.
    *
    * @throws IOException if the configuration cannot be used; the server then does not start
    */

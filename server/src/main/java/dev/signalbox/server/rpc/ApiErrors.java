@@ -51,6 +51,7 @@ public final class ApiErrors {
 
   /**
    * The error for an unregistered job.
+   *
    * @param hint a sentence that suggests a similar name; may be empty
    */
   public static ServiceException noSuchJob(String name, String hint) {
@@ -91,6 +92,7 @@ public final class ApiErrors {
 
   /**
    * Lists a document's problems with their positions. Uses the first problem's error code.
+   *
    * @param name the document's name; may be empty
    */
   public static ServiceException badDocument(

@@ -5,6 +5,7 @@ import java.util.function.Function;
 
 /**
  * The transport details of an incoming call.
+ *
  * @param protocol grpc or http
  * @param header looks up a header by lower-case name
  */

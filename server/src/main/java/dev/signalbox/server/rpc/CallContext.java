@@ -8,11 +8,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The protocol-independent context of a call.
+ *
  * @param client notifies a waiting handler when the client disconnects
  * @param sizing measures the size of a response in its wire format
  * @param blocking runs work that may block
  * @param provisional null unless the call was authorized with possibly stale settings; see {@link
- * OptimisticWrite}
+ *     OptimisticWrite}
  */
 public record CallContext(
     Caller caller,

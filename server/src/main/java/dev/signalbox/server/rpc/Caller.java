@@ -6,6 +6,7 @@ import dev.signalbox.core.auth.Role;
 
 /**
  * The identity and permissions of a caller.
+ *
  * @param name a token's or user's name, or a server's or worker's id
  * @param tokenId empty without a token
  */

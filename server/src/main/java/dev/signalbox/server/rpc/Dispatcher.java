@@ -43,6 +43,7 @@ public final class Dispatcher {
 
   /**
    * Creates a dispatcher.
+   *
    * @param authenticator supplies the authenticator; may block until startup has created it
    * @param ended receives each call once, on the thread that ends it; must not block
    */
@@ -316,6 +317,7 @@ public final class Dispatcher {
     /**
      * Called before a unary handler runs. A write continues if its client disconnects, so only
      * {@link #handled} ends it.
+     *
      * @return whether this call is a write
      */
     public boolean awaitHandler() {

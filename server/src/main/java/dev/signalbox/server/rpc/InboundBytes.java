@@ -18,7 +18,9 @@ public final class InboundBytes {
   private final long max;
   private final AtomicLong held = new AtomicLong();
 
-  /** @param max the limit in bytes for all requests together */
+  /**
+   * @param max the limit in bytes for all requests together
+   */
   public InboundBytes(long max) {
     this.max = max;
   }
@@ -46,6 +48,7 @@ public final class InboundBytes {
 
     /**
      * Counts more received bytes.
+     *
      * @throws ServiceException if the total exceeds the limit; the caller must abort the request
      */
     public synchronized void received(long more) {

@@ -30,9 +30,10 @@ public final class OptimisticWrite {
 
   /**
    * Records that a call was authorized with possibly stale settings.
+   *
    * @param settingsVersion the settings' version, read before the caller was identified
    * @param confirm waits until this server is up to date, then identifies and authorizes the caller
-   * again
+   *     again
    */
   public record Admission(long settingsVersion, Supplier<Caller> confirm) {}
 

@@ -17,7 +17,9 @@ public final class Presence {
   /** For a transport that reports disconnects without being asked. */
   public Presence() {}
 
-  /** @param watch starts detecting a disconnect; called when the handler first waits */
+  /**
+   * @param watch starts detecting a disconnect; called when the handler first waits
+   */
   public Presence(Consumer<Presence> watch) {
     this.watch = watch;
   }

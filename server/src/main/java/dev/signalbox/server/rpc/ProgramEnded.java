@@ -1,6 +1,9 @@
 package dev.signalbox.server.rpc;
 
-/** Reports a failed or cancelled run as the error of a gRPC call, for clients that cannot read the state of a run. */
+/**
+ * Reports a failed or cancelled run as the error of a gRPC call, for clients that cannot read the
+ * state of a run.
+ */
 public final class ProgramEnded extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

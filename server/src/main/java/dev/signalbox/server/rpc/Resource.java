@@ -20,6 +20,7 @@ public record Resource(String kind, List<String> names) {
 
   /**
    * Expands a resource template ({@link OperationRule#getResource}) with the request's fields.
+   *
    * @param request null if it has not been read
    */
   static Resource of(String template, @Nullable Message request) {

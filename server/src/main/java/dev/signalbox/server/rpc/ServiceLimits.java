@@ -4,6 +4,7 @@ import java.time.Duration;
 
 /**
  * The limits on API calls.
+ *
  * @param requestBytesMax the size of a request message or body
  * @param batchMax the number of submissions in one call
  * @param pageBytesMax the size of one Fetch response

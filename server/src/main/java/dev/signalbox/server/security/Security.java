@@ -123,9 +123,11 @@ public final class Security {
     return broker;
   }
 
-  public AuthStore store() { return store; }
+  public AuthStore store() {
+    return store;
+  }
 
-public ServerKeys keys() {
+  public ServerKeys keys() {
     return keys;
   }
 
@@ -144,7 +146,7 @@ public ServerKeys keys() {
   public void register(OperationTable table) {
     new AuthService(store, cluster.admin(), keys.node()).register(table);
     new TokenService(new Tokens(store)).register(table);
-    
+
     new JoinCalls(cluster, store, keys.node(), key, rotation::share).register(table);
     new RateLimitService(store).register(table);
     issuer.register(table);

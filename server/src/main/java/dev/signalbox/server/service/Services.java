@@ -67,6 +67,7 @@ public record Services(
     ClusterService cluster) {
   /**
    * The services' dependencies on lower layers. Tests supply an in-memory server.
+   *
    * @param blocking runs blocking work
    */
   public record Backend(

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One pass that deletes the bucket objects which every server confirms to be unused. It starts from
  * the bucket's listing, so it also finds leftovers of outages and crashes.
+ *
  * <p>A pass stops with {@link References.UnprovenException} if a server cannot determine what it
  * uses. If the bucket rejects a deletion, the pass fails only after it has tried the others.
  */

@@ -20,6 +20,7 @@ import java.util.stream.Collectors;
 
 /**
  * Finds the bucket objects that this server uses. Needs a current state and a complete history.
+ *
  * @param server this server's name in messages
  * @param catchUp waits until this server has caught up with the leader
  * @param damage names a history file that cannot be read

@@ -133,6 +133,7 @@ public final class Listeners implements AutoCloseable {
 
   /**
    * Throws if a port is known to have failed.
+   *
    * @throws IOException if an address cannot be bound
    */
   public void check() throws IOException {
@@ -143,6 +144,7 @@ public final class Listeners implements AutoCloseable {
 
   /**
    * Waits until all ports are open.
+   *
    * @throws IOException if an address cannot be bound
    */
   public void await() throws IOException {

@@ -78,6 +78,7 @@ public final class WebAddress {
   /**
    * Describes the address. The single sign-on provider's public URL overrides the configured one,
    * because the session cookie is set for its host.
+   *
    * @param httpAddress the bound address; empty until the port is open
    */
   public ServerFacts.Web describe(AuthState auth, boolean tls, String httpAddress) {

@@ -1,17 +1,15 @@
 package dev.signalbox.server.worker;
 
-import dev.signalbox.spi.task.TaskType;
-import java.util.concurrent.CompletableFuture;
-import dev.signalbox.server.service.secret.DataSources;
-import dev.signalbox.spi.Extensions;
 import dev.signalbox.core.codec.Hashes;
 import dev.signalbox.core.queue.Labels;
-import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.validation.Engines;
 import dev.signalbox.server.cluster.MemberKey;
 import dev.signalbox.server.platform.DataDir;
 import dev.signalbox.server.platform.config.ServerConfig;
 import dev.signalbox.server.service.common.Suspensions;
+import dev.signalbox.server.service.secret.DataSources;
+import dev.signalbox.spi.Extensions;
+import dev.signalbox.spi.task.TaskType;
 import dev.signalbox.worker.engine.container.SqlContainers;
 import dev.signalbox.worker.engine.docker.DockerEngine;
 import dev.signalbox.worker.engine.process.Supervisors;
@@ -22,8 +20,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.function.Predicate;
+import java.util.concurrent.CompletableFuture;
 
 /** Adds the container engines to a worker, if Docker or Kubernetes is configured. */
 public final class Containers {
@@ -44,12 +41,18 @@ public final class Containers {
     String cluster = cluster(dataDir.workerKey().getBytes(StandardCharsets.US_ASCII));
     addDocker(worker, supervisors, cluster, SqlContainers.NONE);
     if (config.worker().kubernetes().isPresent()) {
-Extensions.require(PodExtension.class).addToWorker(new PodExtension.Host(config, dataDir, cluster, worker, staging));
+      Extensions.require(PodExtension.class)
+          .addToWorker(new PodExtension.Host(config, dataDir, cluster, worker, staging));
     }
   }
 
   /** Adds the engines of a server's own worker, which also runs SQL and Argo workflows. */
-  Suspensions addTo(Worker worker, Supervisors supervisors, CompletableFuture<ServerPort> server, DataSources sources) throws IOException {
+  Suspensions addTo(
+      Worker worker,
+      Supervisors supervisors,
+      CompletableFuture<ServerPort> server,
+      DataSources sources)
+      throws IOException {
     SqlContainers sql =
         new SqlContainers(config.sql().memory().value(), config.sql().outputMax().value());
 
@@ -61,7 +64,9 @@ Extensions.require(PodExtension.class).addToWorker(new PodExtension.Host(config,
     // the same pod names, so derive the cluster id from the key that they share.
     String shared = MemberKey.ofWorkers(dataDir.key()).proof();
     String cluster = cluster(shared.getBytes(StandardCharsets.US_ASCII));
-return Extensions.require(PodExtension.class).addToServer(new PodExtension.Host(config, dataDir, cluster, worker, staging), sql, server, sources);
+    return Extensions.require(PodExtension.class)
+        .addToServer(
+            new PodExtension.Host(config, dataDir, cluster, worker, staging), sql, server, sources);
   }
 
   private void addDocker(Worker worker, Supervisors supervisors, String cluster, SqlContainers sql)
@@ -81,8 +86,6 @@ return Extensions.require(PodExtension.class).addToServer(new PodExtension.Host(
     }
   }
 
-
-
   /** The worker's labels, including one for each configured container engine. */
   public static List<String> labels(ServerConfig.WorkerConfig worker) {
     List<String> labels = new ArrayList<>(worker.labels());
@@ -92,7 +95,7 @@ return Extensions.require(PodExtension.class).addToServer(new PodExtension.Host(
         .flatMap(place -> place.named().keySet().stream())
         .forEach(name -> labels.add(Labels.POD_TEMPLATE + "=" + name));
     TaskType.installed().forEach(type -> labels.add(Labels.ofTaskType(type.name())));
-return labels;
+    return labels;
   }
 
   /** An id that distinguishes clusters on a shared Docker daemon without revealing the key. */

@@ -137,7 +137,13 @@ public final class LocalWorker implements AutoCloseable {
                 List.of("command", "script"),
                 staging.around(
                     "process",
-                    listener -> new ProcessEngine(places, supervisors, listener, launcher("job"), launcher("task-program"))))
+                    listener ->
+                        new ProcessEngine(
+                            places,
+                            supervisors,
+                            listener,
+                            launcher("job"),
+                            launcher("task-program"))))
             .with(List.of(Action.Wait.KIND), ProbeEngine::new)
             .with(
                 List.of("sql"),
@@ -145,8 +151,7 @@ public final class LocalWorker implements AutoCloseable {
                     "sql",
                     listener -> new SqlEngine(sqlPlaces, child, databases, supervisors, listener)));
     suspensions =
-        new Containers(config, dataDir, staging)
-            .addTo(worker, supervisors, server, sources);
+        new Containers(config, dataDir, staging).addTo(worker, supervisors, server, sources);
     port = JobTestWorker.around(worker, config, orders, this::close);
     if (config.fake()) {
       FakeProcesses place = new FakeProcesses(FakeEngine::appendToFile, System.currentTimeMillis());

@@ -1,6 +1,5 @@
 package dev.signalbox.server.worker;
 
-import dev.signalbox.spi.Extensions;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.error.ErrorCode;
@@ -10,6 +9,7 @@ import dev.signalbox.core.validation.Engines;
 import dev.signalbox.server.platform.config.ServerConfig;
 import dev.signalbox.server.platform.disk.Disk;
 import dev.signalbox.server.worker.session.CapabilityChecks;
+import dev.signalbox.spi.Extensions;
 import dev.signalbox.worker.background.Uncaught;
 import dev.signalbox.worker.engine.docker.DockerProbe;
 import dev.signalbox.worker.engine.process.Supervisors;
@@ -134,6 +134,7 @@ public final class MachineCapabilities {
       var _ = DockerProbe.ping(config.worker().docker().orElseThrow(missing));
       return "";
     }
-    return Extensions.require(PodExtension.class).problem(config.worker().kubernetes().orElseThrow(missing), name.equals(Engines.ARGO));
+    return Extensions.require(PodExtension.class)
+        .problem(config.worker().kubernetes().orElseThrow(missing), name.equals(Engines.ARGO));
   }
 }

@@ -64,7 +64,15 @@ public final class SessionWorker implements AutoCloseable {
             .with(session::credentials, directory.resolve(LocalWorker.CREDENTIALS))
             .with(
                 List.of("command", "script"),
-                staging.around("process", listener -> new ProcessEngine(places, supervisors, listener, List.of(), LocalWorker.launcher("task-program"))))
+                staging.around(
+                    "process",
+                    listener ->
+                        new ProcessEngine(
+                            places,
+                            supervisors,
+                            listener,
+                            List.of(),
+                            LocalWorker.launcher("task-program"))))
             .with(List.of(Action.Wait.KIND), ProbeEngine::new);
     new Containers(config, dataDir, staging).addTo(worker, supervisors);
     supervisors.begin();

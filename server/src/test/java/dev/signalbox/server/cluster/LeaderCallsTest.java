@@ -127,7 +127,10 @@ class LeaderCallsTest {
       notListening.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
       Member dead = new Member("n3", "127.0.0.1:" + notListening.getLocalPort());
       known.addAll(Collections.nCopies(3, Optional.of(dead)));
-      arrived.add(new ClusterCommand.PassTime()); // A dummy first command, as the fake leader drops only its first response.
+      arrived.add(
+          new ClusterCommand
+              .PassTime()); // A dummy first command, as the fake leader drops only its first
+      // response.
       assertThat(submit("").join()).isEqualTo(DECISION);
       assertThat(arrived).hasSize(2);
     }

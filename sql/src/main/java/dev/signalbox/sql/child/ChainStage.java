@@ -1,8 +1,8 @@
 package dev.signalbox.sql.child;
 
-import dev.signalbox.spi.Extensions;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.RunStage;
+import dev.signalbox.spi.Extensions;
 import dev.signalbox.sql.database.RejectedException;
 import dev.signalbox.sql.database.Workdir;
 import dev.signalbox.sql.extended.ExtendedStatement;

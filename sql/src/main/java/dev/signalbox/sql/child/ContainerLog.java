@@ -13,7 +13,9 @@ final class ContainerLog {
   private long roomBytes;
   private long offset;
 
-  /** @param logBytesMax output beyond this size goes to {@link FrameLine#SPOOL_FILE} */
+  /**
+   * @param logBytesMax output beyond this size goes to {@link FrameLine#SPOOL_FILE}
+   */
   ContainerLog(OutputStream log, long logBytesMax) {
     out = log;
     roomBytes = logBytesMax;

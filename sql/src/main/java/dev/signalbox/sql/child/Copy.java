@@ -25,6 +25,7 @@ public interface Copy extends AutoCloseable {
 
   /**
    * The inputs of a copy.
+   *
    * @param target the table's data source; for an artifact, the same as {@code memory}
    * @param targetIsSource whether the table is in the data source of the program
    * @param memory an empty DuckDB database
@@ -44,8 +45,9 @@ public interface Copy extends AutoCloseable {
 
   /**
    * Runs the program's last statement, and may start to write its rows to the target.
+   *
    * @param withoutOutputs removes the {@code values.NAME} columns, which set task outputs and must
-   * not be copied
+   *     not be copied
    */
   void read(Database database, Statement query, UnaryOperator<Rows> withoutOutputs)
       throws SQLException, IOException;
@@ -53,8 +55,9 @@ public interface Copy extends AutoCloseable {
   /**
    * Writes the remaining rows to the target, and commits. Close the source database first, because
    * it may also be the target.
+   *
    * @return the task outputs, including the row count. If an earlier attempt of the task has
-   * already committed the copy, that attempt's outputs.
+   *     already committed the copy, that attempt's outputs.
    */
   Map<String, String> finish(Map<String, String> outputs)
       throws RejectedException, InterruptedException;

@@ -39,11 +39,10 @@ public interface ExtendedSql {
 
   /**
    * Runs a statement whose syntax and attributes have been checked.
+   *
    * @return the number of rows returned or written; -1 if that does not apply
    * @throws SQLException if the database fails, or the statement is cancelled
    * @throws IOException if the output is closed
    */
   long run(ExtendedStatement statement, Context context) throws SQLException, IOException;
-
-
 }

@@ -1,8 +1,7 @@
 package dev.signalbox.sql.child;
 
-import dev.signalbox.spi.Extensions;
-import java.util.ServiceConfigurationError;
 import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.spi.Extensions;
 import dev.signalbox.sql.database.Cancellation;
 import dev.signalbox.sql.database.Database;
 import dev.signalbox.sql.database.DropIn;
@@ -23,6 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.ServiceConfigurationError;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -110,7 +110,8 @@ final class ExtendedStatements {
 
   private static ExtendedSql load() throws RejectedException {
     try {
-      return Extensions.require(ExtendedSql.class); } catch (IllegalStateException | ServiceConfigurationError | LinkageError e) {
+      return Extensions.require(ExtendedSql.class);
+    } catch (IllegalStateException | ServiceConfigurationError | LinkageError e) {
       throw new RejectedException(
           ErrorCode.SQL_EXTENDED_UNAVAILABLE,
           "this installation cannot run extended statements such as TO TRAIN, because"

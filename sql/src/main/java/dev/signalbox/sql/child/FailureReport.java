@@ -39,6 +39,7 @@ final class FailureReport {
 
   /**
    * Formats the report, without a trailing newline.
+   *
    * @param subject what failed, e.g. {@code SB-SQL-422: statement 3 failed}
    * @param program the text that contains the statement
    */

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Writes SQL results as frames (binary records). Rows are batched into large frames for at most
  * {@link #FLUSH_EVERY_MS}. A slow reader blocks the writer, so buffering is bounded.
+ *
  * <p>If column batches are allowed, a result switches to them after a full frame of rows. It
  * switches back at a row that they cannot represent exactly.
  */
@@ -145,6 +146,7 @@ public final class FrameOutput implements AutoCloseable {
 
   /**
    * Adds a row to the current result.
+   *
    * @throws LimitExceeded if the row is too long, or exceeds the output limit
    */
   synchronized void row(List<Value> row) throws IOException {

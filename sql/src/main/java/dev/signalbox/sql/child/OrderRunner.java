@@ -98,6 +98,7 @@ final class OrderRunner {
 
   /**
    * Runs the program's remaining statements.
+   *
    * @param database a new connection
    * @param input the source of further statements, if any
    * @return whether every statement succeeded

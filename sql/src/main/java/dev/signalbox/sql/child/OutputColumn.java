@@ -78,7 +78,8 @@ final class OutputColumn {
           }
         }
       }
-      case Value.Bytes bytes -> throw LimitExceeded.ofTaskOutput(name, "is binary; cast it to text");
+      case Value.Bytes bytes ->
+          throw LimitExceeded.ofTaskOutput(name, "is binary; cast it to text");
     }
   }
 
@@ -99,7 +100,8 @@ final class OutputColumn {
               : JsonArray.quoted(text.value());
       case Value.Array all ->
           all.values().stream().map(this::json).collect(Collectors.joining(",", "[", "]"));
-      case Value.Bytes bytes -> throw LimitExceeded.ofTaskOutput(name, "is binary; cast it to text");
+      case Value.Bytes bytes ->
+          throw LimitExceeded.ofTaskOutput(name, "is binary; cast it to text");
     };
   }
 

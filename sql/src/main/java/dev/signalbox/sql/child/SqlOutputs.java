@@ -34,7 +34,9 @@ final class SqlOutputs {
   private final String file;
   private final Map<String, String> values = new TreeMap<>();
 
-  /** @param file the task's outputs file, which takes {@code NAME=VALUE} lines */
+  /**
+   * @param file the task's outputs file, which takes {@code NAME=VALUE} lines
+   */
   SqlOutputs(String file) {
     this.file = file;
   }

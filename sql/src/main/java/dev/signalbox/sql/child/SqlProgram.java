@@ -41,6 +41,7 @@ import java.util.stream.Stream;
  * with that code instead after its last program, or if it cannot be reused. The last program may
  * read {@link SqlSession further statements} from stdin. Codes: 0 if all statements succeeded, 1 if
  * one failed or the program could not run, 2 for an unreadable handover.
+ *
  * <p>System properties: {@code signalbox.sql.memory} and {@code signalbox.sql.threads} limit the
  * engine (1GB, 2); {@code signalbox.sql.frames} is a file for the frames instead of stdout; {@code
  * signalbox.sql.lock.wait.ms} is the timeout for a database file that another process has open
@@ -117,6 +118,7 @@ public final class SqlProgram {
 
   /**
    * Runs SQL programs as the parent process requests them, until there are no more.
+   *
    * @return the process's exit code
    */
   private int serve(DataInputStream orders, OutputStream answers) throws IOException {
@@ -195,6 +197,7 @@ public final class SqlProgram {
 
   /**
    * Runs one program on one connection, and cleans up so that another can follow.
+   *
    * @param connection the data source's settings, with the environment as fallback
    * @param input the source of further statements, if any
    * @return whether every statement succeeded

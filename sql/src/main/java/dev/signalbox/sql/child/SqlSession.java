@@ -70,6 +70,7 @@ final class SqlSession {
 
   /**
    * Runs statements until the input ends.
+   *
    * @param before the number of statements in the program itself
    * @return false if the session ended early
    * @throws IOException if the output is closed

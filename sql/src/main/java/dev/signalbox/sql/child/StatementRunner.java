@@ -58,6 +58,7 @@ final class StatementRunner {
 
   /**
    * The outcome of a statement.
+   *
    * @param frame the statement's last output frame
    * @param failure why it failed, if it did
    */
@@ -65,6 +66,7 @@ final class StatementRunner {
 
   /**
    * Runs a statement and writes its rows.
+   *
    * @throws IOException if the output is closed
    * @throws ReadOnlyException if the statement needs a writable database
    */
@@ -104,7 +106,9 @@ final class StatementRunner {
       return execute(database, statement, reader(statement), cancellation);
     }
     copy.read(
-        database, statement, rows -> CopiedOutputs.remove(rows, taskOutputs, statement.body().text()));
+        database,
+        statement,
+        rows -> CopiedOutputs.remove(rows, taskOutputs, statement.body().text()));
     // The rows were copied to the copy task's target, and their count is reported only after the
     // target commits. Return -1 for "unknown".
     return -1;

@@ -21,6 +21,4 @@ public interface TableFiles {
    */
   long importTables(ExtendedStatement.Run statement, List<Path> files, ExtendedSql.Context context)
       throws SQLException, IOException;
-
-
 }

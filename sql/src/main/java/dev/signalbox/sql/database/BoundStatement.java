@@ -15,6 +15,7 @@ import java.util.regex.Pattern;
 
 /**
  * A statement for an operator-installed driver, with each {@code signalbox_param('NAME')} resolved.
+ *
  * @param values the values of its JDBC placeholders
  */
 record BoundStatement(String sql, List<String> values) {

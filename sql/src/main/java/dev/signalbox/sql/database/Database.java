@@ -30,12 +30,14 @@ public sealed interface Database extends AutoCloseable permits DuckDb, JdbcDatab
 
   /**
    * Creates a JDBC statement that streams its rows.
+   *
    * @param body the SQL text, from its first word
    */
   Statement statement(String body) throws SQLException;
 
   /**
    * Runs a statement and reads all its results.
+   *
    * @param run created by {@link #statement}
    * @return the number of rows returned or changed; -1 if unknown
    * @throws ReadOnlyException if the statement needs a writable database
@@ -95,6 +97,7 @@ public sealed interface Database extends AutoCloseable permits DuckDb, JdbcDatab
 
   /**
    * Reacquires the database lock before the next statement.
+   *
    * @param reads whether the statement appears to be read-only
    * @param terminal receives a notice if the wait is long
    * @throws InterruptedException if the wait was interrupted
@@ -125,6 +128,7 @@ public sealed interface Database extends AutoCloseable permits DuckDb, JdbcDatab
 
   /**
    * A column's full type name, as shown to clients.
+   *
    * @param column from 1
    */
   default String typeName(ResultSetMetaData columns, int column) throws SQLException {
@@ -150,6 +154,7 @@ public sealed interface Database extends AutoCloseable permits DuckDb, JdbcDatab
 
   /**
    * Selects a column's reader once per result, to avoid a lookup for each row.
+   *
    * @param type the database's name of the column's type
    */
   default ColumnReader reader(String type) {
@@ -168,6 +173,7 @@ public sealed interface Database extends AutoCloseable permits DuckDb, JdbcDatab
 
   /**
    * Parses the database's error.
+   *
    * @param body the statement that failed, as it was sent
    */
   Failure failure(SQLException error, String body);
@@ -178,6 +184,7 @@ public sealed interface Database extends AutoCloseable permits DuckDb, JdbcDatab
 
   /**
    * Opens a data source, and waits for its lock if only one process may have it open.
+   *
    * @param reads whether the default database may be shared with other readers
    * @param duckDbs opens DuckDB databases
    * @throws RejectedException if the data source does not exist or cannot be opened

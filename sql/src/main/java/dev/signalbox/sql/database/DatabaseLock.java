@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * An exclusive or shared lock on a database file. The OS releases it when its holder dies.
+ *
  * <p>The lock is on the second byte of a file. A waiter holds the first byte, so that later readers
  * cannot starve a writer.
  */
@@ -26,6 +27,7 @@ final class DatabaseLock implements AutoCloseable {
 
   /**
    * Waits for the lock, and prints a notice if that takes more than a second.
+   *
    * @param shared whether to take a read lock
    */
   static DatabaseLock acquire(Path file, boolean shared, StderrLog terminal)

@@ -44,6 +44,7 @@ final class DropInErrors {
 
   /**
    * Parses a statement's error.
+   *
    * @param sent the SQL text that was actually sent in place of {@code body}
    */
   static Failure failure(SQLException error, Dialect engine, String body, String sent) {

@@ -58,6 +58,7 @@ public final class DuckDb implements Database {
 
     /**
      * Closes the database until {@link #resume} if other processes may need it. Sessions stay open.
+     *
      * @return whether it was closed
      */
     default boolean rest() throws SQLException {
@@ -70,6 +71,7 @@ public final class DuckDb implements Database {
 
     /**
      * Closes the database, after its sessions have been closed.
+     *
      * @param untouched whether the instance's global state is unchanged
      */
     void leave(boolean untouched) throws SQLException;
@@ -123,6 +125,7 @@ public final class DuckDb implements Database {
   /**
    * Runs a statement, and drops the empty "Success" result that DuckDB returns for commands such as
    * PRAGMA.
+   *
    * <p>The driver throws on a time that Java cannot represent, such as 24:00:00. If that time is
    * inside a list, it throws before this code can read the value, so the statement fails.
    */

@@ -49,6 +49,7 @@ public final class DuckDbEngine implements AutoCloseable {
 
   /**
    * Starts an instance.
+   *
    * @param beside the file next to which the spill directory is created
    */
   static DuckDbEngine start(Path beside) throws SQLException, IOException {
@@ -64,6 +65,7 @@ public final class DuckDbEngine implements AutoCloseable {
 
   /**
    * Opens an instance for one database.
+   *
    * @param path the path in the driver's syntax
    * @param beside the file next to which an in-memory database spills
    */

@@ -78,6 +78,7 @@ public final class DuckDbStatements {
   /**
    * Whether a statement changes only the database and the session, not the instance's global state.
    * Does not consider the functions that it calls.
+   *
    * @param body the SQL text, from its first word
    */
   static boolean leavesInstance(String body) {

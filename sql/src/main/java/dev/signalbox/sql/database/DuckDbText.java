@@ -49,8 +49,9 @@ final class DuckDbText {
 
   /**
    * Reads the labels of enums.
+   *
    * @param database opens a second session, because a query in the result's session would close the
-   * result
+   *     result
    */
   static ColumnReader labels(DuckDb.Instance database) {
     Map<String, String> exact = new HashMap<>();

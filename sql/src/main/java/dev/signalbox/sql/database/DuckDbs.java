@@ -55,6 +55,7 @@ public final class DuckDbs {
 
   /**
    * Opens a user's database.
+   *
    * @param path a file or {@code :memory:}, optionally followed by driver options
    * @param defaultPath the server's default database, next to which data is spilled
    */

@@ -2,6 +2,7 @@ package dev.signalbox.sql.database;
 
 /**
  * Why a statement failed.
+ *
  * @param message the database's message, without its source excerpt
  * @param sqlState five characters, or empty if the database gives none
  * @param line the line in the statement's body, from 1; 0 if unknown
@@ -10,6 +11,7 @@ package dev.signalbox.sql.database;
 public record Failure(String message, String sqlState, int line, int column) {
   /**
    * A failure at a known position.
+   *
    * @param offset the position in the statement's body, in chars
    */
   public static Failure at(String message, String sqlState, String body, int offset) {

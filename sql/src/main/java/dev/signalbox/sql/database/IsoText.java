@@ -85,6 +85,7 @@ final class IsoText {
 
   /**
    * Converts an interval to a form such as {@code P1Y-2DT4H5M6.5S}. Returns other text unchanged.
+   *
    * @param text a DuckDB or PostgreSQL interval, e.g. {@code 1 year -2 days 04:05:06.5}
    */
   static String ofInterval(String text) {

@@ -43,6 +43,7 @@ public final class LimitExceeded extends RuntimeException {
 
   /**
    * A result exceeds the program's output limit.
+   *
    * @param bytesMax the limit for all its results together
    */
   public static LimitExceeded ofOutput(long bytesMax) {
@@ -82,6 +83,7 @@ public final class LimitExceeded extends RuntimeException {
 
   /**
    * Adds the row number and the column name to the message.
+   *
    * @param row the row's number in its result, from 1
    */
   public LimitExceeded at(long row, List<Column> columns) {

@@ -57,6 +57,7 @@ final class PooledSession {
   /**
    * Prepares a pooled server session for this program, and pins it by leaving an empty transaction
    * open.
+   *
    * @param begin the statement that opens that transaction
    * @throws SQLException if the program relies on session state that may be gone
    */

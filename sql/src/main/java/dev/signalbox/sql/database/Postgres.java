@@ -328,6 +328,7 @@ public final class Postgres extends JdbcDatabase {
 
   /**
    * Formats the precision and scale of a NUMERIC.
+   *
    * @param scaleBits the driver's raw scale, a signed 11-bit number
    */
   public static String digits(int precision, int scaleBits) {

@@ -14,6 +14,7 @@ import java.util.regex.Pattern;
 
 /**
  * A data source as the SQL process receives it. Secrets are passed in memory, never in a file.
+ *
  * @param name the name for messages
  * @param url the URL as the user wrote it; {@code default} for the server's default database
  * @param user empty if it is in the URL
@@ -34,8 +35,9 @@ public record Source(
 
   /**
    * Builds the data source from the SQL process's settings.
+   *
    * @param settings {@code SIGNALBOX_SQL_URL}, {@code _USER}, {@code _PASSWORD} and {@code
-   * _DRIVERS}, each optional
+   *     _DRIVERS}, each optional
    */
   public static Source of(SqlOrder order, Map<String, String> settings) {
     String ordered = order.sql().datasource();

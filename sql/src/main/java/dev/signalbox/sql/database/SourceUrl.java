@@ -11,6 +11,7 @@ import java.util.Map;
  * A parsed data source URL: {@code
  * [jdbc:]KIND://[USER[:PASSWORD]@]HOST[:PORT]/DATABASE?NAME=VALUE&…}, or SQLFlow's {@code
  * mysql://USER:PASSWORD@tcp(HOST:PORT)/…}. For other forms, only the kind is parsed.
+ *
  * @param kind the scheme before the first colon
  * @param rest the text after that colon, without credentials and query
  * @param settings the decoded query parameters, in order

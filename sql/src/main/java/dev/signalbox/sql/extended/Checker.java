@@ -6,6 +6,7 @@ public final class Checker {
 
   /**
    * Validates a statement.
+   *
    * @throws ExtendedException at the first problem
    */
   public static void check(ExtendedStatement statement) {

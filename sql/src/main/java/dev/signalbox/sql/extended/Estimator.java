@@ -53,6 +53,7 @@ public enum Estimator {
 
   /**
    * Finds an estimator by name, ignoring case.
+   *
    * @throws ExtendedException if it is not supported
    */
   public static Estimator of(Expression.Name name) {

@@ -23,6 +23,7 @@ public enum Explainer {
 
   /**
    * Finds an explainer by name, ignoring case.
+   *
    * @throws ExtendedException if there is none
    */
   public static Explainer of(Expression.Name name) {

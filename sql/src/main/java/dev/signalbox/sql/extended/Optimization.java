@@ -20,6 +20,7 @@ import java.util.regex.Pattern;
 
 /**
  * The decision variable of a linear TO MAXIMIZE or TO MINIMIZE statement.
+ *
  * @param variable its name in the formulas; it has one value for each selected row
  * @param keys the columns that identify a row
  */

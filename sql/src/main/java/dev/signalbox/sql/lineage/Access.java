@@ -8,6 +8,7 @@ import java.util.stream.Stream;
 /**
  * The tables and views that a statement names. Excludes those used through views, triggers or
  * functions.
+ *
  * @param reads those that it reads
  * @param writes those that it creates, changes or drops
  */

@@ -25,6 +25,7 @@ public record DependencyGraph(List<Node> nodes) {
 
   /**
    * A statement in the graph.
+   *
    * @param number its number in the program, from 1
    * @param access empty if the statement cannot be parsed, or does not operate on tables
    * @param after its direct dependencies, without transitive ones
@@ -47,6 +48,7 @@ public record DependencyGraph(List<Node> nodes) {
 
   /**
    * A dependency on an earlier statement.
+   *
    * @param on the number of that statement
    * @param why the reason shown to the user
    */

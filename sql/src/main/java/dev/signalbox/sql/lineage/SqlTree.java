@@ -25,8 +25,9 @@ final class SqlTree {
 
   /**
    * Collects the tables of a parsed statement.
+   *
    * @param changes whether the statement writes its top-level tables, such as the target of an
-   * INSERT
+   *     INSERT
    */
   SqlTree(Node statement, boolean changes) {
     walk(statement, Set.of(), changes);

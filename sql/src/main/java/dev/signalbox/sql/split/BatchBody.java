@@ -3,6 +3,7 @@ package dev.signalbox.sql.split;
 /**
  * Finds statement ends for Oracle and SQL Server. Procedural statements extend to a line with only
  * {@code /} or {@code GO}, or to the end of the program, as in their clients.
+ *
  * <p>A SQL Server variable is scoped to its batch, so a declaration extends to the end of the
  * batch.
  */

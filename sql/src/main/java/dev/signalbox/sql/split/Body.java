@@ -7,8 +7,9 @@ package dev.signalbox.sql.split;
 sealed interface Body permits BatchBody, CompoundBody, PlainBody, PostgresBody, TriggerBody {
   /**
    * Consumes the next token.
+   *
    * @param word an upper-case word, a punctuation character, or empty for other tokens, such as
-   * strings and quoted names
+   *     strings and quoted names
    */
   void token(String word);
 

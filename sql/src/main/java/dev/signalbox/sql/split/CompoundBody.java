@@ -8,6 +8,7 @@ import java.util.Set;
  * Finds the end of stored routines in BigQuery, MySQL, MariaDB, Snowflake, Spark and Trino.
  * Everything between BEGIN and END belongs to the statement, including nested IF, CASE and loop
  * blocks.
+ *
  * <p>These keywords can also be names ({@code IF(a, b, c)}, a column {@code end}), so they open a
  * block only where a statement may start.
  */

@@ -2,6 +2,7 @@ package dev.signalbox.sql.split;
 
 /**
  * The data lines after a {@code COPY … FROM STDIN}, up to a line with only {@code \.}.
+ *
  * @param start the start offset of the first line
  * @param end the end offset of the last line
  * @param markEnd the end offset of the terminator line

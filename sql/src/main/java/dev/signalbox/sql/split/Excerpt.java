@@ -13,6 +13,7 @@ public final class Excerpt {
 
   /**
    * Formats the source line and, if the offset is known, a caret line. Each ends with a newline.
+   *
    * @param offset the position in the program; -1 if only the line is known
    */
   public static String of(String program, int lineStart, int offset, int line) {

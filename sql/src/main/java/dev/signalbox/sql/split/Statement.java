@@ -2,10 +2,11 @@ package dev.signalbox.sql.split;
 
 /**
  * One statement of a program.
+ *
  * @param number starts at 1
  * @param kind guessed from the keywords
  * @param part the source from the previous statement's end through this one's semicolon; all parts
- * and the tail concatenate to the program
+ *     and the tail concatenate to the program
  * @param body the text sent to the database: first to last token, without the semicolon
  * @param data the input lines after a {@code COPY … FROM STDIN}; empty for other statements
  */

@@ -63,6 +63,7 @@ final class Terminator {
 
   /**
    * Returns the end of the client command at {@code at}, or {@code at} if there is none.
+   *
    * @param between whether the position is between statements; only psql allows commands inside one
    */
   int commandEnd(int at, boolean between) {

@@ -2,6 +2,7 @@ package dev.signalbox.sql.split;
 
 /**
  * A position in a SQL program.
+ *
  * @param offset in chars from 0
  * @param line from 1; a line ends with LF, CRLF or CR
  * @param column from 1, in code points

@@ -12,6 +12,7 @@ public final class Utf8Offsets {
 
   /**
    * Returns the number of UTF-8 bytes before an offset.
+   *
    * @param offset in chars; must not split a surrogate pair or be less than in the previous call
    */
   public int of(int offset) {

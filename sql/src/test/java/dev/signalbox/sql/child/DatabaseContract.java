@@ -175,7 +175,8 @@ abstract class DatabaseContract {
     assertThat(result.stderr().lines().findFirst().orElseThrow())
         .containsIgnoringCase("nope")
         .containsPattern("SQLSTATE:? " + unknownColumnState());
-    String place = reportsErrorPosition() ? "statement 4 failed at line 3, column 3: " : "statement 4 failed";
+    String place =
+        reportsErrorPosition() ? "statement 4 failed at line 3, column 3: " : "statement 4 failed";
     assertThat(result.stderr())
         .startsWith("SB-SQL-422: " + place)
         .endsWith("The statements after it did not run.\n");

@@ -81,6 +81,7 @@ public final class SqlChild {
 
   /**
    * The SQL task to run, with its directories and environment.
+   *
    * @param program the task's settings; the SQL text is supplied later
    */
   public record Setup(

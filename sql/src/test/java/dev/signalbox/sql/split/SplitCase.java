@@ -16,6 +16,7 @@ import java.util.stream.Stream;
  * A test program from {@code resources/split/DIALECT.txt}. Each case starts with {@code === name}.
  * Brackets mark the expected statement bodies, as in {@code ⟦SELECT 1⟧;}, optionally followed by
  * the statement's kind.
+ *
  * @param runs whether the program succeeds on an empty database of this dialect
  */
 record SplitCase(

@@ -20,6 +20,7 @@ import java.util.Optional;
 final class BenchBrowser implements AutoCloseable {
   /**
    * The result of a page load.
+   *
    * @param ms from the start of the navigation until the content has been painted
    * @param content the value that the tab's probe returned
    */

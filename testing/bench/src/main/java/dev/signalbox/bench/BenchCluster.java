@@ -32,6 +32,7 @@ final class BenchCluster implements AutoCloseable {
 
   /**
    * Starts the servers one at a time.
+   *
    * @param more extra arguments for each server
    */
   static BenchCluster start(String... more) throws IOException {

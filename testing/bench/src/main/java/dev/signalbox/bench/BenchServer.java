@@ -164,6 +164,7 @@ final class BenchServer implements AutoCloseable {
 
   /**
    * Fetches a run's output page by page.
+   *
    * @param submitted the token to begin with
    * @return the first page that matches {@code enough}, or the run's last page
    */

@@ -13,8 +13,9 @@ import java.util.stream.Stream;
 
 /**
  * A built checkout of Signalbox.
+ *
  * @param options values for the launcher's environment variables, such as {@code
- * SIGNALBOX_SERVER_OPTS}, appended to any inherited values
+ *     SIGNALBOX_SERVER_OPTS}, appended to any inherited values
  */
 record Build(Path checkout, Map<String, String> options) {
   static Build current() {

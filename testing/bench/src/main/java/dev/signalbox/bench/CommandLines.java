@@ -10,6 +10,7 @@ final class CommandLines {
 
   /**
    * A CLI command to time.
+   *
    * @param ratioMax the target, as a multiple of Nomad's time
    */
   private record Line(String name, double ratioMax, List<String> arguments) {}

@@ -4,6 +4,7 @@ import java.util.Locale;
 
 /**
  * One benchmark result.
+ *
  * @param value the measured value
  * @param limit the baseline: the best possible on this machine, measured in the same run; 0 if none
  * @param limitIs a description of the baseline

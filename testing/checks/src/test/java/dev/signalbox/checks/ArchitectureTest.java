@@ -1,9 +1,5 @@
 package dev.signalbox.checks;
 
-import java.util.Objects;
-import java.io.File;
-import java.util.function.Function;
-import dev.signalbox.s3.S3Extension;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
@@ -26,12 +22,16 @@ import dev.signalbox.core.canary.IteratesInNoOrder;
 import dev.signalbox.core.canary.ReadsTheClock;
 import dev.signalbox.core.canary.StartsThreads;
 import dev.signalbox.core.canary.TouchesFiles;
+import dev.signalbox.s3.S3Extension;
 import dev.signalbox.server.raft.canary.CallsUpward;
+import java.io.File;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -62,21 +62,23 @@ final class ArchitectureTest {
           Map.entry("sql", List.of("core", "rows", "spi")),
           Map.entry("tabular", List.of("core", "rows")),
           Map.entry("copy", List.of("core", "rows", "sql", "tabular")),
-          
           Map.entry("files", List.of("core")),
           Map.entry("wire", List.of("core", "rows", "api", "files")),
           Map.entry("python", List.of("core")),
           Map.entry("worker", List.of("core", "rows", "files", "python", "spi")),
           Map.entry(
               "cli",
-              List.of("core", "rows", "api", "arrow", "files", "jobfile", "python", "spi", "sql", "wire")),
+              List.of(
+                  "core", "rows", "api", "arrow", "files", "jobfile", "python", "spi", "sql",
+                  "wire")),
           Map.entry(
               "server",
               List.of(
                   "core",
                   "rows",
                   "api",
-                  "spi", "arrow",
+                  "spi",
+                  "arrow",
                   "files",
                   "jobfile",
                   "sql.split",
@@ -119,20 +121,27 @@ final class ArchitectureTest {
           "store",
           "service",
           "security",
-          "extension", "worker",
+          "extension",
+          "worker",
           "ops",
           "transport");
 
   /** The directories of {@code extensions}, which are also the names of their packages. */
   static Stream<String> extensions() {
-    return Stream.of(Objects.requireNonNull(Repository.root().resolve("extensions").toFile().listFiles()))
+    return Stream.of(
+            Objects.requireNonNull(Repository.root().resolve("extensions").toFile().listFiles()))
         .filter(directory -> new File(directory, "pom.xml").exists())
         .map(File::getName)
         .sorted();
   }
 
   private static ArchRule isUsedOnlyByItself(String extension) {
-    return noClasses().that().resideOutsideOfPackage(ROOT + extension + "..").should().dependOnClassesThat().resideInAPackage(ROOT + extension + "..");
+    return noClasses()
+        .that()
+        .resideOutsideOfPackage(ROOT + extension + "..")
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage(ROOT + extension + "..");
   }
 
   @ParameterizedTest
@@ -142,9 +151,20 @@ final class ArchitectureTest {
   }
 
   private static ArchRule usesNoLibraryOfAnExtension() {
-    return noClasses().that().resideOutsideOfPackages(extensions().map(name -> ROOT + name + "..").toArray(String[]::new))
-        .should().dependOnClassesThat()
-        .resideInAnyPackage("io.fabric8..", "software.amazon..", "com.nimbusds.oauth2..", "com.nimbusds.openid..", "ml.dmlc..", "org.tribuo..", "com.google.ortools..");
+    return noClasses()
+        .that()
+        .resideOutsideOfPackages(
+            extensions().map(name -> ROOT + name + "..").toArray(String[]::new))
+        .should()
+        .dependOnClassesThat()
+        .resideInAnyPackage(
+            "io.fabric8..",
+            "software.amazon..",
+            "com.nimbusds.oauth2..",
+            "com.nimbusds.openid..",
+            "ml.dmlc..",
+            "org.tribuo..",
+            "com.google.ortools..");
   }
 
   @Test
@@ -152,7 +172,8 @@ final class ArchitectureTest {
     usesNoLibraryOfAnExtension().check(product());
   }
 
-  private interface UsesAnExtension extends Function<S3Extension, com.nimbusds.oauth2.sdk.Message> {}
+  private interface UsesAnExtension
+      extends Function<S3Extension, com.nimbusds.oauth2.sdk.Message> {}
 
   @Test
   void extensionRuleDetectsADeliberateViolation() {
@@ -424,7 +445,10 @@ final class ArchitectureTest {
             .distinct()
             .sorted()
             .toList();
-    assertThat(seen).isSubsetOf(Stream.concat(modules(), extensions()).toList()).contains("core", "server", "worker").containsAll(extensions().toList());
+    assertThat(seen)
+        .isSubsetOf(Stream.concat(modules(), extensions()).toList())
+        .contains("core", "server", "worker")
+        .containsAll(extensions().toList());
   }
 
   static Stream<Class<?>> impure() {

@@ -1,6 +1,5 @@
 package dev.signalbox.checks;
 
-import java.util.Locale;
 import com.sun.source.tree.AnnotationTree;
 import com.sun.source.tree.ClassTree;
 import com.sun.source.tree.CompilationUnitTree;
@@ -20,6 +19,7 @@ import java.io.UncheckedIOException;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -108,27 +108,32 @@ final class JavaRules {
         report("name", type, "\"" + type.getSimpleName() + "\" says nothing: name what it does.");
       }
       checkWords(type, type.getSimpleName().toString());
-return super.visitClass(type, null);
+      return super.visitClass(type, null);
     }
 
     @Override
     public @Nullable Void visitMethod(MethodTree method, @Nullable Void unused) {
       long length = linesOf(method) - linesOfTexts(method);
-      if (length > METHOD_LINES_MAX && !isTableOfTest(method) && !isExempt(textOf(method), "method-length")) {
+      if (length > METHOD_LINES_MAX
+          && !isTableOfTest(method)
+          && !isExempt(textOf(method), "method-length")) {
         report(
             "method-length",
             method,
             method.getName() + " has " + length + " lines, more than " + METHOD_LINES_MAX + ".");
       }
       int parameters = method.getParameters().size();
-      if (parameters > PARAMETERS_MAX && !isOverride(method) && !isRecordConstructor() && !isExempt(textOf(method), "parameters")) {
+      if (parameters > PARAMETERS_MAX
+          && !isOverride(method)
+          && !isRecordConstructor()
+          && !isExempt(textOf(method), "parameters")) {
         report(
             "parameters",
             method,
             method.getName() + " takes " + parameters + ", more than " + PARAMETERS_MAX + ".");
       }
       checkWords(method, method.getName().toString());
-return super.visitMethod(method, null);
+      return super.visitMethod(method, null);
     }
 
     @Override
@@ -139,7 +144,7 @@ return super.visitMethod(method, null);
         report("static-state", variable, variable.getName() + " is static and changes.");
       }
       checkWords(variable, variable.getName().toString());
-return super.visitVariable(variable, null);
+      return super.visitVariable(variable, null);
     }
 
     @Override
@@ -158,7 +163,8 @@ return super.visitVariable(variable, null);
     private void checkWords(Tree declaration, String name) {
       String words = name.replaceAll("(?<=[a-z])(?=[A-Z])", "_").toLowerCase(Locale.ROOT);
       if (RETIRED_WORD.matcher(words).find() && !FIXED_NAMES.contains(name)) {
-        report("term", declaration, name + " uses a second name for a concept; see CONTRIBUTING.md.");
+        report(
+            "term", declaration, name + " uses a second name for a concept; see CONTRIBUTING.md.");
       }
     }
 

@@ -1,17 +1,17 @@
 package dev.signalbox.checks;
 
-import dev.signalbox.spi.task.TaskType;
-import dev.signalbox.jobfile.JobFile;
-import java.nio.charset.StandardCharsets;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.jobfile.JobFile;
 import dev.signalbox.jobfile.keys.JobKeys;
 import dev.signalbox.jobfile.keys.Key;
 import dev.signalbox.jobfile.keys.KeyTable;
 import dev.signalbox.jobfile.keys.TaskKeys;
 import dev.signalbox.jobfile.keys.TaskKind;
+import dev.signalbox.spi.task.TaskType;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -55,16 +55,27 @@ class JobFileReferenceTest {
   @Test
   void everyMapHasASection() throws IOException {
     assertThat(SECTION.matcher(Files.readString(PAGE)).results().map(found -> found.group(2)))
-        .containsExactlyInAnyOrderElementsOf(tables.keySet().stream().filter(name -> !TaskKind.EXTENSION.actions().contains(name)).toList()); }
+        .containsExactlyInAnyOrderElementsOf(
+            tables.keySet().stream()
+                .filter(name -> !TaskKind.EXTENSION.actions().contains(name))
+                .toList());
+  }
 
   @Test
   void theTypesOfExtensionsAreCurrent() throws IOException {
     StringBuilder text = new StringBuilder();
     for (TaskType.Declaration type : TaskType.installed()) {
       String example = type.name() + ": " + type.example();
-      assertThat(JobFile.parse(example.getBytes(StandardCharsets.UTF_8), new JobFile.Defaults("job", ""))).isInstanceOf(JobFile.Result.Good.class);
-      text.append("#### %s\n\n%s\n\n```yaml\n%s\n```\n\n%s\n| output | meaning |\n|---|---|\n".formatted(type.name(), type.description(), example, section(type.name())));
-      type.outputs().forEach(each -> text.append("| `%s` | %s |\n".formatted(each.name(), each.description())));
+      assertThat(
+              JobFile.parse(
+                  example.getBytes(StandardCharsets.UTF_8), new JobFile.Defaults("job", "")))
+          .isInstanceOf(JobFile.Result.Good.class);
+      text.append(
+          "#### %s\n\n%s\n\n```yaml\n%s\n```\n\n%s\n| output | meaning |\n|---|---|\n"
+              .formatted(type.name(), type.description(), example, section(type.name())));
+      type.outputs()
+          .forEach(
+              each -> text.append("| `%s` | %s |\n".formatted(each.name(), each.description())));
       text.append('\n');
     }
     assertSection("types", text.toString());
@@ -85,9 +96,11 @@ class JobFileReferenceTest {
   }
 
   @Test
-  void theTableOfKindsIsCurrent() throws IOException { assertSection("kinds", kinds()); }
+  void theTableOfKindsIsCurrent() throws IOException {
+    assertSection("kinds", kinds());
+  }
 
-private static void assertSection(String name, String text) throws IOException {
+  private static void assertSection(String name, String text) throws IOException {
     String current =
         Files.readString(PAGE)
             .replaceFirst(

@@ -46,8 +46,12 @@ final class LintTest {
   @Test
   void aSizeRuleAcceptsAnExemptionWithAReason() {
     Map<String, String> tree = new java.util.TreeMap<>(CLEAN);
-    tree.put(JAVA, "// Exempt from file-length: one table.\nclass A {\n  void a() {\n"
-        + "// Exempt from method-length: one table." + "\n".repeat(500) + "  }\n}\n");
+    tree.put(
+        JAVA,
+        "// Exempt from file-length: one table.\nclass A {\n  void a() {\n"
+            + "// Exempt from method-length: one table."
+            + "\n".repeat(500)
+            + "  }\n}\n");
     assertThat(RepositoryRules.check(new Repository(tree))).isEmpty();
   }
 
@@ -59,9 +63,9 @@ final class LintTest {
         Arguments.of(
             "parameters", JAVA, "class A { void a(int a, int b, int c, int d, int e, int f) {} }"),
         Arguments.of("name", JAVA, "class RunManager {}"),
- Arguments.of("term", JAVA, "class A { int subJobs; }"),
- Arguments.of("term", JAVA, "class A { void isRefused() {} }"),
- Arguments.of("file-length", JAVA, "// Exempt from file-length:\n" + "\n".repeat(500)),
+        Arguments.of("term", JAVA, "class A { int subJobs; }"),
+        Arguments.of("term", JAVA, "class A { void isRefused() {} }"),
+        Arguments.of("file-length", JAVA, "// Exempt from file-length:\n" + "\n".repeat(500)),
         Arguments.of("name", JAVA, "class A { static class StringUtils {} }"),
         Arguments.of("static-state", JAVA, "class A { static int count; }"),
         Arguments.of(

@@ -45,7 +45,14 @@ final class RepositoryRules {
     }
     long lines = text.lines().count();
     if (isSource(file) && lines > FILE_LINES_MAX && !JavaRules.isExempt(text, "file-length")) {
-      report("file-length", file, 0, lines + " lines, more than " + FILE_LINES_MAX + ": split it by responsibility, or exempt it.");
+      report(
+          "file-length",
+          file,
+          0,
+          lines
+              + " lines, more than "
+              + FILE_LINES_MAX
+              + ": split it by responsibility, or exempt it.");
     }
     each(UNFINISHED, file, "unfinished", "Do it, or leave it out.");
     each(MACHINE_PATH, file, "machine-path", "A path of one person's machine.");

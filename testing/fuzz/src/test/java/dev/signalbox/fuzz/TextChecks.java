@@ -13,8 +13,8 @@ import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.registry.Schedule;
 import dev.signalbox.core.schedule.Tick;
 import dev.signalbox.core.value.Values;
-import dev.signalbox.jobfile.JobFile;
 import dev.signalbox.importers.crontab.Crontab;
+import dev.signalbox.jobfile.JobFile;
 import dev.signalbox.jobfile.schedule.ScheduleTimes;
 import dev.signalbox.sql.extended.Checker;
 import dev.signalbox.sql.extended.ExtendedException;
@@ -43,7 +43,10 @@ final class TextChecks {
     String[] lines = new String(input, UTF_8).split("\n", 2);
     var values = Map.of("a", lines.length > 1 ? lines[1] : "", "tasks.t.rows", "25000000");
     for (FeatureLevel level : List.of(FeatureLevel.L2, FeatureLevel.L4, FeatureLevel.CURRENT)) {
-      Resolver names = Resolver.plain(new Scope(Values.of(values), List.of(), null, LevelRules.at(level).common().values()));
+      Resolver names =
+          Resolver.plain(
+              new Scope(
+                  Values.of(values), List.of(), null, LevelRules.at(level).common().values()));
       try {
         Condition condition = Condition.parse(lines[0], false);
         require(

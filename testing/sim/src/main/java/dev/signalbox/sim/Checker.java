@@ -309,7 +309,11 @@ final class Checker implements SimLog.Witness {
 
   void starting(AttemptKey key, List<AttemptKey> living) {
     Violation.unless(
-        living.size() < SimServer.SETTINGS.worker().slots(), "I8", living.size(), " live when ", key);
+        living.size() < SimServer.SETTINGS.worker().slots(),
+        "I8",
+        living.size(),
+        " live when ",
+        key);
     for (AttemptKey other : places.living()) {
       Violation.unless(
           !other.run().equals(key.run()) || !other.task().equals(key.task()),

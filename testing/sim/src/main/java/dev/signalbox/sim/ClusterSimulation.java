@@ -34,8 +34,9 @@ final class ClusterSimulation implements SimulatedSystem {
 
   /**
    * The objects that all simulated servers share.
+   *
    * @param output one directory for all, because output is replicated before an attempt's end is
-   * reported
+   *     reported
    */
   record Shared(World world, SimGroup group, Checker checker, Bug bug, Path output) {}
 

@@ -2,6 +2,7 @@ package dev.signalbox.sim;
 
 /**
  * Fault rates. Each seed has its own mix, so that some faults occur without the others.
+ *
  * @param unknown the probability that an append's outcome is unknown
  * @param rejected the probability that an append is rejected for overload
  * @param slowAppend the probability that an append is slow

@@ -22,6 +22,7 @@ final class LimitRules {
 
   /**
    * Checks a run that has just started.
+   *
    * @param live all live runs, except those of paused jobs
    */
   void begun(Run run, Collection<Run> live) {

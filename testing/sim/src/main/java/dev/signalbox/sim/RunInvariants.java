@@ -45,6 +45,7 @@ final class RunInvariants {
 
   /**
    * Checks a run that has just changed.
+   *
    * @param workerLost whether a worker's lease expired, so that its attempts' outcomes are unknown
    */
   void changed(Run run, boolean workerLost) {
@@ -303,7 +304,8 @@ final class RunInvariants {
   }
 
   private void notFetched(Run run) {
-    Violation.unless(!fetchedRegularly.contains(run.id()), "fetch", run.id(), " was fetched in time");
+    Violation.unless(
+        !fetchedRegularly.contains(run.id()), "fetch", run.id(), " was fetched in time");
     long silentMs = (ledNs() - fetchedLedNs.getOrDefault(run.id(), 0L)) / NS_PER_MS;
     Violation.unless(
         silentMs >= run.submission().fetchTimeoutMs(),

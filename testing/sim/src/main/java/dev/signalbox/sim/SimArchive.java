@@ -116,6 +116,7 @@ final class SimArchive implements Archive {
 
   /**
    * Simulates a crash, which loses all unwritten data.
+   *
    * @param powerLost whether only a prefix of the written but unsynced data survives
    */
   void crash(boolean powerLost) {

@@ -61,6 +61,7 @@ final class SimProcesses {
 
   /**
    * Creates the simulated processes of one machine.
+   *
    * @param directory the worker's data directory
    */
   SimProcesses(World world, Checker checker, Bug bug, Path directory, SimClock clock) {

@@ -7,8 +7,8 @@ import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.WorkerId;
 import dev.signalbox.server.raft.leader.LeaderClock;
-import dev.signalbox.server.raft.leader.ServerClocks;
 import dev.signalbox.server.raft.leader.ReplicaSettings;
+import dev.signalbox.server.raft.leader.ServerClocks;
 import dev.signalbox.server.raft.log.LogException;
 import dev.signalbox.server.raft.replica.LeaderPort;
 import dev.signalbox.server.raft.replica.Replay;
@@ -134,6 +134,7 @@ final class SimServer implements Served {
 
   /**
    * Simulates a process crash.
+   *
    * @param powerLost whether the whole machine goes down too
    */
   void crash(boolean powerLost) {

@@ -40,6 +40,7 @@ final class Simulation implements SimulatedSystem {
 
   /**
    * The parameters of a simulation.
+   *
    * @param steps the number of events before faults stop
    * @param tracing whether the result includes a trace of all events
    * @param cluster whether there are several members
@@ -63,6 +64,7 @@ final class Simulation implements SimulatedSystem {
 
   /**
    * The result of a simulation.
+   *
    * @param traceHash always equal for equal settings
    * @param runs the number of finished runs
    * @param nestedJobs the number of nested jobs in those runs

@@ -28,6 +28,7 @@ final class Specs {
 
   /**
    * Generates a submission.
+   *
    * @param fetchTimeoutMs if positive and the run is not fetched, its tasks may hang
    */
   Submission submission(String requestId, long fetchTimeoutMs, boolean fetched) {

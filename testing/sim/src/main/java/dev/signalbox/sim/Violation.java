@@ -9,6 +9,7 @@ final class Violation extends AssertionError {
 
   /**
    * Creates a violation.
+   *
    * @param invariant its id in ARCHITECTURE.md, such as {@code I3}, or a keyword
    */
   Violation(String invariant, String what) {
@@ -17,6 +18,7 @@ final class Violation extends AssertionError {
 
   /**
    * Throws a violation if the condition is false.
+   *
    * @param what the parts of the message, joined only on failure
    */
   static void unless(boolean holds, String invariant, Object... what) {

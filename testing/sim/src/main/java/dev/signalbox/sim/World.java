@@ -12,7 +12,8 @@ final class World {
   private static final long START_MS = 1_700_000_000_000L;
   private static final long NS_PER_MS = 1_000_000;
 
-  private record ScheduledEvent(long atNs, long order, Runnable what) implements Comparable<ScheduledEvent> {
+  private record ScheduledEvent(long atNs, long order, Runnable what)
+      implements Comparable<ScheduledEvent> {
     @Override
     public int compareTo(ScheduledEvent other) {
       int byTime = Long.compare(atNs, other.atNs);

@@ -20,9 +20,9 @@ import dev.signalbox.core.state.State;
 import dev.signalbox.core.state.StateCodec;
 import dev.signalbox.server.raft.leader.Leader;
 import dev.signalbox.server.raft.leader.LeaderClock;
-import dev.signalbox.server.raft.leader.ServerClocks;
-import dev.signalbox.server.raft.leader.ReplicaSettings;
 import dev.signalbox.server.raft.leader.Proposer;
+import dev.signalbox.server.raft.leader.ReplicaSettings;
+import dev.signalbox.server.raft.leader.ServerClocks;
 import dev.signalbox.server.raft.log.Log;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -76,6 +76,7 @@ final class LedCluster implements Log {
 
   /**
    * Creates the cluster.
+   *
    * @param lastsMs the duration of each job's runs
    * @param scheduled called for each run that a schedule starts
    */

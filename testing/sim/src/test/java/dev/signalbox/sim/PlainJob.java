@@ -54,6 +54,7 @@ final class PlainJob {
 
   /**
    * Simulates one minute during which there is a leader.
+   *
    * @param now the actual time
    * @param wall the wall clock time
    */

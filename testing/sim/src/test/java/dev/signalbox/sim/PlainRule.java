@@ -13,6 +13,7 @@ import java.util.stream.IntStream;
 /**
  * A reference cron rule that needs no parser and finds its times by testing every minute. An empty
  * list matches any value.
+ *
  * @param weekdays with Monday as 1
  */
 record PlainRule(

@@ -49,6 +49,7 @@ public final class Announcements {
   /**
    * Validates a dataset update or event, and adds it to the outputs. An event's format is checked
    * only when the attempt ends.
+   *
    * @throws IllegalArgumentException with a message for users
    */
   public static void put(
@@ -90,6 +91,7 @@ public final class Announcements {
 
   /**
    * Parses the dataset updates in task outputs, ignoring duplicates.
+   *
    * @throws IllegalArgumentException with a message for users
    */
   public static DatasetReport in(Map<String, String> values) {

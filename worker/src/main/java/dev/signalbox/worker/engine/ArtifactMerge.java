@@ -40,6 +40,7 @@ final class ArtifactMerge {
 
   /**
    * The newest version of a file, and the task that wrote or deleted it.
+   *
    * @param changes the change lists of that task, and of parallel tasks with the same version
    */
   private record Claim(String task, boolean deleted, List<Changes> changes) {

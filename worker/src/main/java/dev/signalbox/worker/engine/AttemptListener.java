@@ -15,6 +15,7 @@ public interface AttemptListener {
 
   /**
    * Reports that the attempt has started.
+   *
    * @param startedMs wall time in epoch milliseconds
    */
   void started(AttemptKey key, long startedMs);
@@ -24,6 +25,7 @@ public interface AttemptListener {
 
   /**
    * Reports that the attempt and all its processes have ended, and its output file is complete.
+   *
    * @param outputBytes the file's final length; 0 if there is no file
    * @param endedMs wall time in epoch milliseconds
    */

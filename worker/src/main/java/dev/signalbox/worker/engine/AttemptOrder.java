@@ -19,6 +19,7 @@ import java.util.TreeSet;
 
 /**
  * A request for an engine to start an attempt.
+ *
  * @param key identifies the attempt; a second request with the same key is ignored
  * @param job the job's name, for display
  * @param task the task, with parameters already substituted
@@ -28,7 +29,7 @@ import java.util.TreeSet;
  * @param secretFiles the environment variables that point to secret files
  * @param policy the policy of the task's namespace
  * @param lease the worker's lease at the time of the request. After it expires the attempt must not
- * start, even under a new lease.
+ *     start, even under a new lease.
  * @param source a SQL task's data source; must never be written to disk or a command line
  * @param logTimes whether log records get timestamps, which earlier releases cannot read
  */
@@ -76,6 +77,7 @@ public record AttemptOrder(
 
   /**
    * Returns a copy with these files.
+   *
    * @param assets file contents by path
    * @param secrets secret values, by the variable that will hold each file's path
    */

@@ -7,6 +7,7 @@ import java.util.Optional;
 
 /**
  * The result of storing an attempt's artifacts.
+ *
  * @param archive empty if there are no artifacts
  * @param problem an error message for users; empty on success
  */

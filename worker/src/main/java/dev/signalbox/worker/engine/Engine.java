@@ -26,6 +26,7 @@ public interface Engine extends AutoCloseable {
   /**
    * Sets the secrets to mask in an attempt's log. Called before the attempt is started or
    * recovered.
+   *
    * @param secrets empty for most attempts
    */
   default void hide(AttemptKey key, Collection<String> secrets) {}
@@ -44,6 +45,7 @@ public interface Engine extends AutoCloseable {
 
   /**
    * Replaces the content of a live attempt's secret file. Unlike the other calls, this blocks.
+   *
    * @param variable the environment variable with the file's path
    * @throws IOException also if the file does not exist yet; the message is for users
    */
@@ -61,6 +63,7 @@ public interface Engine extends AutoCloseable {
    * Reattaches to the attempts started before the server restarted. Called once, before any other
    * call. The listener gets {@code started} and eventually {@code ended} for each. An attempt whose
    * outcome cannot be determined ends as LOST, once none of its processes is alive.
+   *
    * @param expected the attempts assigned to this worker; the engine may discard all others
    * @return the attempts that the engine never received, which may still be started
    */
@@ -78,6 +81,7 @@ public interface Engine extends AutoCloseable {
    * Stops an attempt and all its processes: with SIGTERM, then by force. Unless it has already
    * ended, it ends as CANCELLED for {@link StopReason#CANCEL} or TIMED_OUT for {@link
    * StopReason#TIMEOUT}. An unknown attempt is reported as ended in that state immediately.
+   *
    * @param graceMs the time between SIGTERM and the forced kill
    */
   void stop(AttemptKey key, StopReason reason, long graceMs);
@@ -95,6 +99,7 @@ public interface Engine extends AutoCloseable {
    * Extends the lease. When it expires, the engine ends all remaining attempts as LOST, even if the
    * server is down. There is no deadline before the first call. A call after the deadline starts a
    * new lease, for later attempts only.
+   *
    * @param endNs the deadline on {@code BootClock}; {@link Long#MAX_VALUE} for none
    */
   default void renew(long endNs) {}

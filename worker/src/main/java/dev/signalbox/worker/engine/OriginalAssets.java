@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Compares the files stored with a job version (its assets) with their originals on disk.
+ *
  * @param listed false if their content is inline in the job file, so originals need not exist
  */
 record OriginalAssets(Path directory, boolean listed) {

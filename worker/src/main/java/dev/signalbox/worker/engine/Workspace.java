@@ -64,6 +64,7 @@ public final class Workspace {
 
   /**
    * A directory to copy into a container.
+   *
    * @param target an absolute path in the container
    * @param own whether Signalbox creates the target, rather than the image or a mount
    */
@@ -81,6 +82,7 @@ public final class Workspace {
 
   /**
    * Creates a workspace.
+   *
    * @param home the attempt's own directory, created on demand
    * @param blobs must wait for servers that are unavailable
    */

@@ -60,6 +60,7 @@ public final class OutputFile {
 
   /**
    * Continues an existing file. Must be called before any other method.
+   *
    * @param length the end offset of its last complete record
    * @param full whether it was truncated at its limit
    */
@@ -108,6 +109,7 @@ public final class OutputFile {
 
   /**
    * Appends log bytes as one record.
+   *
    * @param buffer has the bytes at {@code at}, and room for the record's header before them
    */
   void appendLog(int kind, MemorySegment buffer, long at, int count) {

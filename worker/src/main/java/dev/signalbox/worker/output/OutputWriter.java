@@ -51,6 +51,7 @@ public final class OutputWriter implements LogSink, AutoCloseable {
 
   /**
    * Opens the file, which need not exist.
+   *
    * @param bytesMax the output limit; a notice records what is dropped
    * @param secrets the values to mask
    */

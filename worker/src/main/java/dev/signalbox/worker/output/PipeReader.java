@@ -85,6 +85,7 @@ public final class PipeReader {
 
   /**
    * Drains the available data, and leaves the descriptor open for the next reader.
+   *
    * @return false if a full disk prevented that
    */
   public boolean release() {

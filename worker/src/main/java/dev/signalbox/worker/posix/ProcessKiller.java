@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds and kills all processes of an attempt (its family), including detached ones.
+ *
  * <p>Orphans are reparented to the supervisor's main thread, which spawns nothing, so its children
  * are exactly the orphans. If there are none, an attempt whose main process has exited has no
  * processes left. An orphan's owner is identified by session, process group, or an id inherited in
@@ -47,6 +48,7 @@ public final class ProcessKiller {
 
     /**
      * Creates a family, before or after its main process starts.
+     *
      * @param marker the identifying value in the main process's environment
      * @param cleared called when {@link #kill} has ended all processes
      * @param strayed called with the pid and start time of each addition to {@link #strays}
@@ -216,6 +218,7 @@ public final class ProcessKiller {
 
   /**
    * Reaps dead orphan processes, and finds the attempts that new ones belong to.
+   *
    * @return whether it killed new orphans of an attempt that is being killed
    */
   public boolean look() {

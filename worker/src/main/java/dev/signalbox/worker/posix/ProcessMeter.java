@@ -12,6 +12,7 @@ public record ProcessMeter(ProcessTable table) {
 
   /**
    * A sample of one process's memory use, in bytes.
+   *
    * @param peak the highest resident size since its exec
    * @param anonymous the resident memory that is not file-backed, and so cannot be reclaimed
    */

@@ -33,6 +33,7 @@ public final class ProcessTable {
 
   /**
    * A process.
+   *
    * @param alive false for a zombie
    * @param startTicks the start time since boot; together with the pid, it identifies the process
    * @param name the program's name, at most 15 bytes
@@ -175,6 +176,7 @@ public final class ProcessTable {
 
   /**
    * Signals exactly this process, never another one that has reused its pid.
+   *
    * @return whether the process still existed
    */
   public boolean signal(Proc proc, int signal) {

@@ -46,6 +46,7 @@ public final class RunnerScript {
 
   /**
    * Builds the call of the Python launcher; empty for a task that runs no program.
+   *
    * @param done the fingerprints of subtasks, such as dbt models, that need not run again
    */
   public static Optional<RunnerCall> call(

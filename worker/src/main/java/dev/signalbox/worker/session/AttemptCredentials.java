@@ -29,6 +29,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Fetches the credentials of attempts before they start, and renews their token files while they
  * run, on one thread per attempt. Thread-safe.
+ *
  * <p>Secrets from external stores are not replicated, so they are saved in shared memory for a
  * restarted worker to mask.
  */
@@ -70,6 +71,7 @@ final class AttemptCredentials {
 
   /**
    * Requests credentials until the server grants or rejects them. A rejection ends the attempt.
+   *
    * @param then runs once they are granted. A repeated call only replaces this callback.
    */
   void fetch(Held attempt, Runnable then) {

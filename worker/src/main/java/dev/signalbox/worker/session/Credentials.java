@@ -11,6 +11,7 @@ public interface Credentials {
 
   /**
    * The attempt's credentials.
+   *
    * @param secrets the task's decrypted secrets; none if only tokens were requested
    * @param tokens the tokens, by the variables that name their files
    */

@@ -41,7 +41,7 @@ public final class EngineKinds {
           Action.DatasetWait _ ->
           task.action().kind();
       case Action.Extension _ -> "command";
-case Action.AwaitedJob _ -> Action.Wait.KIND;
+      case Action.AwaitedJob _ -> Action.Wait.KIND;
       // These tasks never reach a worker, so no engine is registered for "job".
       case Action.NestedJob _, Action.DetachedJob _, Action.Loop _ -> "job";
     };

@@ -1,9 +1,9 @@
 package dev.signalbox.worker.session;
 
-import dev.signalbox.core.job.Action;
 import dev.signalbox.core.access.TaskSecrets;
 import dev.signalbox.core.expression.ExpressionException;
 import dev.signalbox.core.expression.Resolver;
+import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.TriggerRule;
 import dev.signalbox.core.run.Run;
@@ -51,8 +51,10 @@ final class HeldOrders {
     TaskSpec task =
         RunnerScript.replace(resolver.task(spec), resolver, run, attempt.task())
             .withEnv(resolver.environment(spec, secrets.values()));
-    if (spec.action() instanceof Action.Extension) { task = task.withAction(resolver.action(spec.action(), secrets.values())); }
-var output = files.file(attempt.key(), attempt.task());
+    if (spec.action() instanceof Action.Extension) {
+      task = task.withAction(resolver.action(spec.action(), secrets.values()));
+    }
+    var output = files.file(attempt.key(), attempt.task());
     task = AttemptResources.applyTo(task, run, attempt.task());
     return new AttemptOrder(attempt.key(), run.spec().name(), task, params, output);
   }

@@ -35,6 +35,7 @@ public record LoginUrl(String url, List<String> secrets) {
 
   /**
    * Builds the URL. The configured user and password override those in the source's URL.
+   *
    * @param sqlFlow whether to write MySQL URLs in the format of SQLFlow's container images
    */
   public static LoginUrl of(SourceLogin source, boolean sqlFlow) {

@@ -31,6 +31,7 @@ import java.util.stream.Stream;
 /**
  * Passes a database connection to an attempt: as settings for a SQL task, and otherwise as a URL in
  * its environment.
+ *
  * @param secrets the task's decrypted secrets
  */
 record TaskSource(Held attempt, TaskSecrets secrets) {
@@ -123,9 +124,15 @@ record TaskSource(Held attempt, TaskSecrets secrets) {
   private List<String> maskedSecrets() {
     if (!getsUrl()) {
       List<String> values = secrets.valuesOf(SecretReferences.names(task()));
- // For extension tasks, also mask the URL-encoded secrets: an extension may put one into a request
- // URL, which the remote service may echo back.
- return task().action() instanceof Action.Extension ? values.stream().flatMap(value -> Stream.of(value, LoginUrl.encode(value))).distinct().toList() : values;
+      // For extension tasks, also mask the URL-encoded secrets: an extension may put one into a
+      // request
+      // URL, which the remote service may echo back.
+      return task().action() instanceof Action.Extension
+          ? values.stream()
+              .flatMap(value -> Stream.of(value, LoginUrl.encode(value)))
+              .distinct()
+              .toList()
+          : values;
     }
     // Also mask the URL's own password, which may be an earlier value of the secret.
     return Stream.concat(

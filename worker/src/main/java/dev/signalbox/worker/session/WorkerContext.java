@@ -14,6 +14,7 @@ import java.util.function.UnaryOperator;
 
 /**
  * A worker's dependencies.
+ *
  * @param files locates output files
  * @param orders a serial executor for work that may block on an engine
  * @param later schedules delayed work

@@ -20,6 +20,7 @@ import java.util.concurrent.CompletionStage;
 public interface WorkerPort {
   /**
    * An attempt that is assigned to the worker, with its task's secrets.
+   *
    * @param environment variables supplied by the server, whose values are not interpolated
    * @param needsCredentials whether it must get {@link Credentials} before it starts
    */

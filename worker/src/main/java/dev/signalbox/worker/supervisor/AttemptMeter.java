@@ -139,8 +139,9 @@ final class AttemptMeter {
 
   /**
    * Adds the usage to the outcome. An exceeded limit fails the attempt, unless it was stopped.
+   *
    * @param inheritedBytes the supervisor's peak memory. Spawned processes inherit it, so a reported
-   * peak up to this value is meaningless.
+   *     peak up to this value is meaningless.
    */
   Outcome applyTo(Outcome outcome, long inheritedBytes) {
     long collectedBytes = reused ? 0 : family.collected.peakMemoryBytes();

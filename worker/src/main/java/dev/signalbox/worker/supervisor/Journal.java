@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * The supervisor's write-ahead log for crash recovery. It is not synced, because the file survives
  * a process crash, and {@link SupervisorDirectory#incarnation} detects a reboot. When the disk is
  * full, entries and their callbacks wait in order.
+ *
  * <p>An entry has a length (4 bytes), a CRC-32 of the rest (4 bytes), a kind and fields. The format
  * is compatible in both directions: new fields are appended as {@code TaggedFields}, and unknown
  * kinds are skipped.
@@ -111,6 +112,7 @@ final class Journal {
 
   /**
    * Appends an entry.
+   *
    * @param then runs once the entry is written: immediately, unless the disk is full
    */
   void append(Entry entry, Runnable then) {

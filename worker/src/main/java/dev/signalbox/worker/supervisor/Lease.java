@@ -27,6 +27,7 @@ final class Lease {
 
   /**
    * Creates a lease without a deadline.
+   *
    * @param loseAll ends all attempts as LOST
    * @param clock nanoseconds, including the time that the machine is suspended
    */

@@ -49,6 +49,7 @@ final class Leftovers {
 
   /**
    * Whether to keep waiting. If not, the caller must kill all of the attempt's processes.
+   *
    * @param drained no process has the attempt's stdout or stderr open
    * @param blocked the disk is full, so writers cannot finish and their timeout restarts
    */

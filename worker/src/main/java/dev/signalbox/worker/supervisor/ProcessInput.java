@@ -37,6 +37,7 @@ final class ProcessInput {
 
   /**
    * Starts writing to the pipe.
+   *
    * @param fd the pipe's write end
    * @param first the bytes that precede all client input
    */
@@ -51,6 +52,7 @@ final class ProcessInput {
 
   /**
    * Accepts a chunk of stdin if the buffer has room and its offset leaves no gap.
+   *
    * @param tell called when there is room for another chunk, or there never will be
    */
   void take(InputPart part, Consumer<InputTaken> tell) {

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class Recovery {
   /**
    * An attempt recovered from the journal.
+   *
    * @param pid 0 if it is unknown whether it started
    * @param strays the start times, by pid, of its processes that carry no attempt id
    * @param ended null if it had not ended
@@ -76,6 +77,7 @@ final class Recovery {
 
   /**
    * The state recovered from a journal.
+   *
    * @param incarnation identifies the boot and directory of the last write; empty if there was none
    */
   record Past(String incarnation, Collection<Remembered> attempts) {}

@@ -28,6 +28,7 @@ final class Runners {
 
   /**
    * A reusable process between two attempts.
+   *
    * @param marker the identifying value in its environment
    * @param line the socket for its requests and exit codes
    * @param out the read end of its stdout
@@ -148,6 +149,7 @@ final class Runners {
 
   /**
    * Watches for the exit code that a reusable process sends after each attempt.
+   *
    * @param answered called once the code is in {@link SupervisedAttempt#answer}
    */
   void listen(SupervisedAttempt attempt, Kind kind, int line, Runnable answered) {

@@ -30,6 +30,7 @@ final class Spawner {
   sealed interface Spawned {
     /**
      * A started process.
+     *
      * @param startTicks its start time from /proc, which identifies it together with the pid
      * @param line the supervisor's end of its stdin; -1 if it has no input
      * @param out the read end of its stdout
@@ -114,6 +115,7 @@ final class Spawner {
 
   /**
    * Starts the requested process.
+   *
    * @param marker stored in its environment and an rlimit, to identify its descendants
    */
   Spawned spawn(Order order, String marker) {

@@ -94,6 +94,7 @@ final class Supervisor {
 
   /**
    * Restores the attempts from the journal.
+   *
    * @param same false after a reboot or a directory copy, when the recorded pids are not ours
    */
   void recover(Collection<Recovery.Remembered> remembered, boolean same) {

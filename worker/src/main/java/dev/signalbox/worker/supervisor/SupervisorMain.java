@@ -24,6 +24,7 @@ import java.util.function.BooleanSupplier;
 
 /**
  * The supervisor's main class. One event loop thread does all non-blocking work.
+ *
  * <p>Usage: {@code signalbox keeper DIRECTORY [--idle-ms N]}. It exits after N ms without a client
  * or a running attempt.
  */
@@ -128,7 +129,8 @@ public final class SupervisorMain {
     supervisor.recover(past.attempts(), same);
     Lease lease = new Lease(timers, supervisor::loseAll, BootClock::nanos);
     ControlSocket socket = new ControlSocket(arena, poller, supervisor, lease, listen());
-    BooleanSupplier needed = () -> socket.hasClient() || supervisor.live() > 0 || lease.hasPendingRequests();
+    BooleanSupplier needed =
+        () -> socket.hasClient() || supervisor.live() > 0 || lease.hasPendingRequests();
     loop(poller, timers, threads, socket, needed);
     Files.deleteIfExists(HERE.resolve(SupervisorDirectory.SOCKET));
     return 0;

@@ -47,6 +47,7 @@ final class WaitingOrders {
 
   /**
    * Creates the queue.
+   *
    * @param free tests whether an idle process can take a start request
    * @param begin starts the requested attempt
    */

@@ -63,6 +63,7 @@ public final class DefaultDatabases {
 
   /**
    * Creates an instance.
+   *
    * @param env the variables of the SQL process
    * @param shared the server's own database
    */

@@ -13,6 +13,7 @@ import java.util.Locale;
 /**
  * Samples a Parquet or Excel file in a child process. The file is untrusted and one parser is
  * native code, so the process runs as the OS user of the task that wrote it.
+ *
  * @param launcher the {@code signalbox} program
  */
 public record TableSampler(String launcher) {

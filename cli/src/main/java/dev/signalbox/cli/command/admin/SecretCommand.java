@@ -191,7 +191,6 @@ public final class SecretCommand extends CommandGroup {
     return table.text(context.terminal());
   }
 
-
   private String given(String name) {
     if (TtyCheck.isTerminal(0)) {
       Optional<Console> console = Optional.ofNullable(System.console()).filter(Console::isTerminal);

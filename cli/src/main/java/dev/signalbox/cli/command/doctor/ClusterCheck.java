@@ -43,6 +43,7 @@ final class ClusterCheck {
 
   /**
    * The results of the checks.
+   *
    * @param reached whether any server has responded, even with an error
    */
   record Result(List<Check> checks, boolean reached) {}

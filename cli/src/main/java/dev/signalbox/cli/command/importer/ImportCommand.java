@@ -1,18 +1,12 @@
 package dev.signalbox.cli.command.importer;
 
-import dev.signalbox.spi.Extensions;
 import dev.signalbox.cli.session.CommandGroup;
 import dev.signalbox.cli.session.HelpOption;
 import dev.signalbox.cli.session.NamespaceOption;
 import dev.signalbox.cli.session.ProcessContext;
 import dev.signalbox.cli.session.TargetOptions;
-import dev.signalbox.cli.terminal.CliException;
-import dev.signalbox.cli.terminal.ExitCode;
-import dev.signalbox.core.error.ErrorCode;
-import dev.signalbox.core.text.Times;
+import dev.signalbox.spi.Extensions;
 import java.nio.file.Path;
-import java.time.ZoneOffset;
-import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -113,7 +107,8 @@ public final class ImportCommand extends CommandGroup {
           String start,
       @Mixin HelpOption help) {
 
-    return Extensions.require(ImportExtension.class).optimus(context, project, into, plugins, start);
+    return Extensions.require(ImportExtension.class)
+        .optimus(context, project, into, plugins, start);
   }
 
   @Command(
@@ -139,10 +134,7 @@ public final class ImportCommand extends CommandGroup {
   int airflow(
       @Mixin AirflowOptions options, @Mixin NamespaceOption namespace, @Mixin TargetOptions target)
       throws InterruptedException {
-    return Extensions.require(ImportExtension.class).airflow(context, options, namespace.given(context), target);
+    return Extensions.require(ImportExtension.class)
+        .airflow(context, options, namespace.given(context), target);
   }
-
-
-
-
 }

@@ -1,19 +1,21 @@
 package dev.signalbox.cli.command.importer;
 
-import java.util.function.Consumer;
-import java.io.IOException;
 import dev.signalbox.cli.session.ProcessContext;
 import dev.signalbox.cli.session.TargetOptions;
-import dev.signalbox.cli.terminal.CliException;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.util.function.Consumer;
 
-/** Converts the jobs of other schedulers to job files. Invalid input throws a {@code CliException}. */
+/**
+ * Converts the jobs of other schedulers to job files. Invalid input throws a {@code CliException}.
+ */
 public interface ImportExtension {
   /** The directory in a git sync's checkout that gets the job files. */
   String SYNCED_JOBS = ".signalbox-imported";
 
   /**
    * How a git sync imports Airflow DAGs.
+   *
    * @param version Airflow's major version, 2 or 3, or empty to detect it from the project
    * @param start when Signalbox takes over scheduling from Airflow
    * @param acceptProblems whether to deploy although some features are not translated
@@ -27,8 +29,18 @@ public interface ImportExtension {
   int optimus(ProcessContext context, String project, String into, String plugins, String start);
 
   /** Runs {@code signalbox import airflow}, and returns its exit code. */
-  int airflow(ProcessContext context, AirflowOptions options, String namespace, TargetOptions target) throws InterruptedException;
+  int airflow(
+      ProcessContext context, AirflowOptions options, String namespace, TargetOptions target)
+      throws InterruptedException;
 
-  /** Writes the job files for a commit's DAGs into its checkout, which is the context's directory. */
-  void airflowCommit(ProcessContext context, SyncSettings settings, String dags, String namespace, Consumer<String> log) throws IOException, InterruptedException;
+  /**
+   * Writes the job files for a commit's DAGs into its checkout, which is the context's directory.
+   */
+  void airflowCommit(
+      ProcessContext context,
+      SyncSettings settings,
+      String dags,
+      String namespace,
+      Consumer<String> log)
+      throws IOException, InterruptedException;
 }

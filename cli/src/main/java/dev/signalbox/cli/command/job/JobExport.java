@@ -22,6 +22,7 @@ final class JobExport {
   /**
    * Writes a job's document. A job with assets gets its own directory, because other jobs may have
    * assets of the same name.
+   *
    * @return the job file
    */
   static Path write(Session session, Path to, String job, JobDocument document) throws IOException {

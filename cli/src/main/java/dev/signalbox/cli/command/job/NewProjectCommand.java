@@ -70,8 +70,9 @@ public final class NewProjectCommand implements Callable<Integer> {
 
   /**
    * A project template.
+   *
    * @param ignored the lines for the new project's .gitignore, which cannot be a template file
-   * because Maven excludes that name from resources
+   *     because Maven excludes that name from resources
    * @param commands the commands to suggest to the user
    */
   private record Template(String name, List<String> files, String ignored, String commands) {}

@@ -110,7 +110,7 @@ public final class FetchCommand extends ClientCommand {
         session
             .link()
             .call(
-                session.waitTimeout(),
+                session.retryPeriod(),
                 waitTimeout.plus(Duration.ofSeconds(15)),
                 stub -> stub.fetch(request));
     if (target.json) {

@@ -4,6 +4,7 @@ import java.time.Duration;
 
 /**
  * Decides what Ctrl-C does while a run is followed.
+ *
  * <p>On a local server, the first press cancels the run and the second exits at once. On a shared
  * server, the first detaches after a short delay, a second within that delay cancels the run, and a
  * third exits at once.
@@ -35,6 +36,7 @@ final class InterruptPolicy {
 
   /**
    * Creates a policy.
+   *
    * @param local whether the first Ctrl-C cancels the run instead of detaching
    * @param cancelTime how long a cancelled run may take to end
    */

@@ -31,6 +31,7 @@ final class MarkOptions {
 
   /**
    * Marks the task, and returns the exit code.
+   *
    * @param words a run and a task, or only the task if filters are given
    */
   int mark(ProcessContext context, List<String> words, String state) {

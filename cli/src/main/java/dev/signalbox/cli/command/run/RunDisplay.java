@@ -39,6 +39,7 @@ final class RunDisplay {
 
   /**
    * Creates a display.
+   *
    * @param quiet whether to show only failures
    */
   RunDisplay(

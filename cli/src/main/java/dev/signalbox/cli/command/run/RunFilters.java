@@ -45,6 +45,7 @@ final class RunFilters {
 
   /**
    * Returns whether any filter is set.
+   *
    * @param run the RUN argument, or empty
    */
   boolean given(String run) {

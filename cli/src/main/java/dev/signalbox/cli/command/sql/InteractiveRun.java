@@ -39,6 +39,7 @@ final class InteractiveRun implements FollowView {
 
   /**
    * Starts following the run.
+   *
    * @param rest shows output that arrives while no statement is running
    */
   InteractiveRun(Session session, Job job, FollowView rest) {
@@ -51,6 +52,7 @@ final class InteractiveRun implements FollowView {
 
   /**
    * Queues a statement.
+   *
    * @param wanted checked just before sending; false skips the statement
    * @return whether the statement succeeded; false if the run has ended
    */

@@ -119,6 +119,7 @@ public final class SyncOptions {
   /**
    * Generates the job file. Fails if an omitted option would remove the existing job's polling
    * interval or replace the sync of another repository or path.
+   *
    * @param importSecrets the names of the secrets that DAG files may read while they load
    */
   String document(

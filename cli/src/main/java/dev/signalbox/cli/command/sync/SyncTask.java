@@ -1,9 +1,8 @@
 package dev.signalbox.cli.command.sync;
 
-import dev.signalbox.cli.command.importer.ImportExtension;
-import dev.signalbox.spi.Extensions;
 import dev.signalbox.api.v1.ApplyJobsRequest;
 import dev.signalbox.api.v1.JobDocument;
+import dev.signalbox.cli.command.importer.ImportExtension;
 import dev.signalbox.cli.session.ProcessContext;
 import dev.signalbox.cli.source.CommitFiles;
 import dev.signalbox.cli.source.JobFiles;
@@ -14,6 +13,7 @@ import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.JobRules;
 import dev.signalbox.core.registry.GitSync;
 import dev.signalbox.files.FileSet;
+import dev.signalbox.spi.Extensions;
 import dev.signalbox.wire.BlobMessages;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -127,13 +127,14 @@ public record SyncTask(ProcessContext context, GitSync sync) {
     CommitFiles files = CommitFiles.in(checkout, JobRules.in(context.environment()), this::log);
     try {
       if (importsDags()) {
-        var settings = new ImportExtension.SyncSettings(
+        var settings =
+            new ImportExtension.SyncSettings(
                 context.variable(AIRFLOW_PYTHON, ""),
                 context.variable(AIRFLOW_VERSION, ""),
                 since,
-                !context.variable(ACCEPT_PROBLEMS, "").isEmpty())
-            ;
-Extensions.require(ImportExtension.class).airflowCommit(inCheckout, settings, sync.path(), namespace, this::log);
+                !context.variable(ACCEPT_PROBLEMS, "").isEmpty());
+        Extensions.require(ImportExtension.class)
+            .airflowCommit(inCheckout, settings, sync.path(), namespace, this::log);
         files.addGenerated(checkout.resolve(ImportExtension.SYNCED_JOBS));
       }
       return JobFiles.confined(

@@ -86,6 +86,7 @@ public final class TestCommand implements Callable<Integer> {
 
   /**
    * Creates the command.
+   *
    * @param cli runs a command line and returns its exit code
    */
   public TestCommand(ProcessContext context, ToIntBiFunction<ProcessContext, List<String>> cli) {

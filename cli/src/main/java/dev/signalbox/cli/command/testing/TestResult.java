@@ -12,6 +12,7 @@ import javax.xml.stream.XMLStreamWriter;
 
 /**
  * The result of a job test.
+ *
  * @param differences the unmet expectations; empty if the test passed
  */
 record TestResult(String file, String test, List<String> differences, double seconds) {

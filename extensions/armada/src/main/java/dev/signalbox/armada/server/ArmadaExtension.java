@@ -1,8 +1,7 @@
 package dev.signalbox.armada.server;
 
-import dev.signalbox.server.extension.ApiExtension;
-import java.util.Optional;
 import dev.signalbox.api.v1.Check;
+import dev.signalbox.server.extension.ApiExtension;
 import dev.signalbox.server.platform.config.ArmadaKeys;
 import dev.signalbox.server.platform.config.ServerConfig;
 import dev.signalbox.wire.doctor.Checks;
@@ -13,6 +12,7 @@ import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /** Serves Armada's Job Service, if an Armada is configured. */
 public final class ArmadaExtension implements ApiExtension {
@@ -25,7 +25,8 @@ public final class ArmadaExtension implements ApiExtension {
     return keys.isPresent() ? ArmadaServices.open(keys.get(), host) : _ -> {};
   }
 
-  @Override public void startChecks(Probes probes, ServerConfig config) {
+  @Override
+  public void startChecks(Probes probes, ServerConfig config) {
     config
         .armada()
         .ifPresent(
@@ -59,5 +60,4 @@ public final class ArmadaExtension implements ApiExtension {
     }
     return Checks.ok("armada", keys.target() + " responds");
   }
-
 }

@@ -1,7 +1,5 @@
 package dev.signalbox.armada.server;
 
-import dev.signalbox.server.extension.ApiExtension;
-import dev.signalbox.server.platform.ServerContext;
 import com.google.common.base.Suppliers;
 import dev.signalbox.api.jobservice.JobServiceGrpc;
 import dev.signalbox.api.v1.ArmadaFigures;
@@ -15,10 +13,11 @@ import dev.signalbox.armada.ArmadaConfig.Login;
 import dev.signalbox.armada.ArmadaJobs;
 import dev.signalbox.armada.ArmadaMethods;
 import dev.signalbox.armada.ArmadaProbe;
-import dev.signalbox.armada.Peers;
 import dev.signalbox.core.auth.Role;
 import dev.signalbox.core.error.CodedIOException;
 import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.server.extension.ApiExtension;
+import dev.signalbox.server.platform.ServerContext;
 import dev.signalbox.server.platform.config.ArmadaKeys;
 import dev.signalbox.server.platform.config.PasswordReference;
 import dev.signalbox.server.platform.metrics.Scrape;
@@ -29,7 +28,6 @@ import dev.signalbox.server.rpc.OperationTable;
 import dev.signalbox.server.rpc.ServiceException;
 import io.grpc.stub.ServerCalls;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -38,12 +36,13 @@ import java.util.function.Supplier;
 /** The handlers and metrics of the Armada APIs. */
 record ArmadaServices(ArmadaJobs jobs) implements ApiExtension.Handlers {
 
-
-
-
   static ArmadaServices open(ArmadaKeys keys, ApiExtension.Host host) throws IOException {
     ServerContext context = host.context();
-    ArmadaJobs jobs = ArmadaJobs.open(config(keys), context.dataDir().root().resolve("armada.db"), new ArmadaPeers(host.others()));
+    ArmadaJobs jobs =
+        ArmadaJobs.open(
+            config(keys),
+            context.dataDir().root().resolve("armada.db"),
+            new ArmadaPeers(host.others()));
     context.closing().add("armada", jobs);
     context.metrics().add(scrape -> metrics(jobs.figures(), scrape));
     return new ArmadaServices(jobs);
@@ -85,9 +84,8 @@ record ArmadaServices(ArmadaJobs jobs) implements ApiExtension.Handlers {
     }
   }
 
-
-
-  @Override public void register(OperationTable table) {
+  @Override
+  public void register(OperationTable table) {
     table.blocking(
         ArmadaGrpc.getGetJobsMethod(),
         (caller, request) -> {
@@ -171,8 +169,6 @@ record ArmadaServices(ArmadaJobs jobs) implements ApiExtension.Handlers {
     }
   }
 
-
-
   private static void metrics(ArmadaFigures figures, Scrape scrape) {
     scrape.gauge("signalbox_armada_jobs", "Armada's jobs in memory.", figures.getJobs());
     scrape.gauge(
@@ -196,7 +192,7 @@ record ArmadaServices(ArmadaJobs jobs) implements ApiExtension.Handlers {
   }
 
   @Override
-  public void endWaits() { jobs.wake(); }
-
-
+  public void endWaits() {
+    jobs.wake();
+  }
 }

@@ -50,6 +50,7 @@ public final class Crontab {
 
   /**
    * The machine that the crontab is from.
+   *
    * @param home the home directory of the crontab's owner
    * @param homes the home directories of all users, by name
    * @param hasProgram whether a name is found on the {@code PATH}

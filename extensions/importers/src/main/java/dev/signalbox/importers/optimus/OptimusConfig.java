@@ -33,6 +33,7 @@ final class OptimusConfig {
 
   /**
    * Computes the environment variables.
+   *
    * @param ofTask for a hook, the config of the job's main task
    */
   void write(Map<String, String> ofTask) {

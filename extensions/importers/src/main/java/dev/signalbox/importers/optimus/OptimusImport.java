@@ -36,6 +36,7 @@ public final class OptimusImport {
 
   /**
    * A converted job, not yet written to disk.
+   *
    * @param name its full name, which is also its directory
    * @param files the contents by path in that directory
    * @param notes the points to review, each with its field
@@ -49,6 +50,7 @@ public final class OptimusImport {
 
   /**
    * The result of an import.
+   *
    * @param problems unreadable files, and missing or invalid jobs
    * @param setUp the prerequisites for applying the jobs, as commands where possible
    */
@@ -69,6 +71,7 @@ public final class OptimusImport {
 
   /**
    * Imports a project.
+   *
    * @param files all project files, by path
    * @param plugins plugin files from outside the project
    * @param startMs when the schedules move from Optimus to Signalbox

@@ -41,6 +41,7 @@ final class OptimusJob {
 
   /**
    * The result of a conversion.
+   *
    * @param files the contents by path in the job's directory
    * @param notes the points to review
    * @param job the parsed job file; empty if it is invalid, which the notes explain
@@ -49,6 +50,7 @@ final class OptimusJob {
 
   /**
    * Generates the job's files.
+   *
    * @param assets the specification's assets, by name
    */
   Converted make(Map<String, byte[]> assets) {

@@ -32,6 +32,7 @@ final class OptimusMacros {
 
   /**
    * Parses a text.
+   *
    * @param task the config of the job's main task, which hooks may reference
    */
   static OptimusMacros read(String text, Map<String, String> task) {

@@ -7,6 +7,7 @@ import java.util.function.Function;
 
 /**
  * An Optimus plugin, which defines what a task or hook runs.
+ *
  * @param hookType pre, post or fail; empty if the plugin is not a hook
  * @param dependsOn hooks that run before this one, if the job has them
  * @param shell runs the script

@@ -6,11 +6,12 @@ import java.util.TreeMap;
 
 /**
  * The settings that all jobs of an Optimus project share.
+ *
  * @param name the value of {@code PROJECT}; empty if there is no {@code optimus.yaml}
  * @param plugins by case-insensitive name
  * @param presets windows by lower-case name
  * @param scheduled maps Optimus names to full names, for the scheduled jobs that others can depend
- * on
+ *     on
  * @param startMs when the jobs start running in Signalbox
  */
 record OptimusProject(

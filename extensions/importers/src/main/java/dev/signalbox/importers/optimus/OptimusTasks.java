@@ -77,7 +77,6 @@ final class OptimusTasks {
     return name;
   }
 
-
   private List<String> hooks(String type, List<String> needs) {
     Map<String, String> added = new LinkedHashMap<>();
     for (OptimusFields hook : spec.items("hooks")) {

@@ -12,6 +12,7 @@ import java.util.regex.Pattern;
 
 /**
  * The translation of an Optimus macro.
+ *
  * @param reference a job file reference such as {@code params.tick}; empty if there is none
  * @param jinja the Jinja expression; empty if there is none
  */

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.signalbox.core.job.Container;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.TriggerRule;
+import dev.signalbox.importers.optimus.OptimusImport.Imported;
+import dev.signalbox.importers.optimus.OptimusImport.ImportedJob;
 import dev.signalbox.jobfile.AssetSource;
 import dev.signalbox.jobfile.JobFile;
 import dev.signalbox.jobfile.JobFile.Result.Good;
-import dev.signalbox.importers.optimus.OptimusImport.Imported;
-import dev.signalbox.importers.optimus.OptimusImport.ImportedJob;
 import dev.signalbox.jobfile.template.Templates;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -239,5 +239,7 @@ class OptimusImportTest {
             d -> assertThat(d).startsWith("d/job.yaml: \"a b\" is not a valid job name"));
   }
 
-static JobFile.Result parseJob(String text) { return JobFile.parse(text.getBytes(StandardCharsets.UTF_8), new JobFile.Defaults("job", "")); }
+  static JobFile.Result parseJob(String text) {
+    return JobFile.parse(text.getBytes(StandardCharsets.UTF_8), new JobFile.Defaults("job", ""));
+  }
 }

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.RetryPolicy;
 import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.importers.optimus.OptimusImport.Imported;
+import dev.signalbox.importers.optimus.OptimusImport.ImportedJob;
 import dev.signalbox.jobfile.AssetSource;
 import dev.signalbox.jobfile.JobFile;
 import dev.signalbox.jobfile.JobFile.Result.Good;
-import dev.signalbox.importers.optimus.OptimusImport.Imported;
-import dev.signalbox.importers.optimus.OptimusImport.ImportedJob;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.SortedMap;
@@ -139,7 +139,8 @@ class OptimusReadingTest {
         "a/job.yaml",
         DAILY + "version: %d\ntask: {name: copy, window: {%s}}".formatted(version, window));
     Good same =
-        (Good) OptimusImportTest.parseJob("{script: x, schedule: '@daily', window: " + expected + "}");
+        (Good)
+            OptimusImportTest.parseJob("{script: x, schedule: '@daily', window: " + expected + "}");
     assertThat(job().schedule().window()).isEqualTo(same.schedule().window());
   }
 

@@ -41,6 +41,7 @@ public interface Runs {
 
   /**
    * Retries a finished run, at most once per requesting workflow.
+   *
    * @param whole whether to rerun the successful tasks too
    * @return the result, as a message for users
    */

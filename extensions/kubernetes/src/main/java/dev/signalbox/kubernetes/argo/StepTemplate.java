@@ -4,9 +4,9 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.SqlSteps;
-import dev.signalbox.worker.engine.container.CannotRunException;
 import dev.signalbox.kubernetes.pod.PodSecurity;
 import dev.signalbox.kubernetes.pod.PodSpecs;
+import dev.signalbox.worker.engine.container.CannotRunException;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerBuilder;
 import io.fabric8.kubernetes.api.model.EnvVar;
@@ -26,6 +26,7 @@ record StepTemplate(ObjectNode json) {
 
   /**
    * Builds the steps of an attempt.
+   *
    * @param statements the result of {@link Runs#steps}
    * @param adapt is applied to the pod of each step
    */

@@ -1,15 +1,15 @@
 package dev.signalbox.kubernetes.argo;
 
-import dev.signalbox.server.platform.config.ArgoConfig;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunState;
-import dev.signalbox.worker.background.Scheduler;
-import dev.signalbox.worker.engine.container.CannotRunException;
 import dev.signalbox.kubernetes.pod.PodSpecs;
 import dev.signalbox.kubernetes.pod.Pods;
 import dev.signalbox.kubernetes.pod.Workload;
+import dev.signalbox.server.platform.config.ArgoConfig;
+import dev.signalbox.worker.background.Scheduler;
+import dev.signalbox.worker.engine.container.CannotRunException;
 import io.fabric8.kubernetes.api.model.KubernetesResourceList;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
@@ -51,8 +51,6 @@ public final class Workflows implements Workload.Kind {
    */
   private static final int ALWAYS_ALLOWED_STEPS = 198;
 
-
-
   private final ArgoConfig config;
   private final Pods pods;
   private final Runs runs;
@@ -78,6 +76,7 @@ public final class Workflows implements Workload.Kind {
 
   /**
    * Suspends or resumes the start of a run's further steps.
+   *
    * @return false if the run has no workflow
    */
   public boolean suspend(RunId run, boolean suspended) throws IOException {

@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 record Kubeconfig(Config client, Cluster cluster, AuthInfo user, Path directory) {
   /**
    * Reads a kubeconfig.
+   *
    * @param file empty for {@code KUBECONFIG}, {@code ~/.kube/config} or the pod's service account
    * @throws IOException if it cannot be used, with a message for users
    */

@@ -1,12 +1,13 @@
 package dev.signalbox.kubernetes.pod;
 
-import dev.signalbox.server.platform.config.KubernetesConfig;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.run.Adoption;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.RunId;
+import dev.signalbox.kubernetes.pod.PodSpecs.Owner;
 import dev.signalbox.rows.sql.FrameLine;
+import dev.signalbox.server.platform.config.KubernetesConfig;
 import dev.signalbox.worker.engine.AttemptListener;
 import dev.signalbox.worker.engine.AttemptOrder;
 import dev.signalbox.worker.engine.Engine;
@@ -16,7 +17,6 @@ import dev.signalbox.worker.engine.container.AttemptNotes;
 import dev.signalbox.worker.engine.container.AttemptNotes.Note;
 import dev.signalbox.worker.engine.container.CannotRunException;
 import dev.signalbox.worker.engine.container.SqlContainers;
-import dev.signalbox.kubernetes.pod.PodSpecs.Owner;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.client.KubernetesClientException;
@@ -43,9 +43,9 @@ import java.util.function.Predicate;
  */
 public final class KubernetesEngine implements Engine {
 
-
   /**
    * The engine's settings.
+   *
    * @param worker the worker's id
    * @param directory the worker's directory
    * @param outputBytesMax the limit on an attempt's stored output
@@ -81,6 +81,7 @@ public final class KubernetesEngine implements Engine {
 
   /**
    * Creates the engine, which closes {@code pods} and {@code workflows} when it is closed.
+   *
    * @param workflows provides the workloads of attempts that run on Argo
    */
   public KubernetesEngine(

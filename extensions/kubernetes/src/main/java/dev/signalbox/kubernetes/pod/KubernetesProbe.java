@@ -1,9 +1,9 @@
 package dev.signalbox.kubernetes.pod;
 
-import dev.signalbox.server.platform.config.KubernetesConfig;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.signalbox.server.platform.config.KubernetesConfig;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.io.IOException;
@@ -42,9 +42,10 @@ public final class KubernetesProbe {
 
   /**
    * The result of the probe. A permission reads like "create pods/exec".
+   *
    * @param denied the missing permissions that every pod needs
    * @param deniedForFiles those that only artifacts, large assets, large results and token files
-   * need
+   *     need
    * @param deniedForArgo those that only Argo needs; empty if Argo was not checked
    */
   public record Facts(
@@ -64,6 +65,7 @@ public final class KubernetesProbe {
 
   /**
    * Queries the API server's version and permissions, on a new connection.
+   *
    * @throws IOException with a message for users
    */
   public static Facts ask(KubernetesConfig place, boolean argo) throws IOException {

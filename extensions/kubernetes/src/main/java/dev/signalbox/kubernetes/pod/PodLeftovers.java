@@ -2,8 +2,8 @@ package dev.signalbox.kubernetes.pod;
 
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.run.RunId;
-import dev.signalbox.worker.background.Scheduler;
 import dev.signalbox.kubernetes.pod.PodSpecs.Owner;
+import dev.signalbox.worker.background.Scheduler;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.util.HashSet;
@@ -39,6 +39,7 @@ final class PodLeftovers implements AutoCloseable {
 
   /**
    * Creates the cleaner.
+   *
    * @param wanted tests whether a pod name belongs to an attempt that is still tracked
    * @param roundMs the interval between scans
    */

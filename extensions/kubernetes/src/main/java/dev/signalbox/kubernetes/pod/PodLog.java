@@ -71,6 +71,7 @@ final class PodLog {
 
   /**
    * Creates a reader at the start of the log.
+   *
    * @param first the log's first timestamp if it was read before, or empty
    * @param begins receives the timestamp of the first line
    */
@@ -101,6 +102,7 @@ final class PodLog {
 
   /**
    * Copies new lines until the stream ends.
+   *
    * @param grown receives the output's length whenever no more data is available
    */
   void copy(InputStream log, LogSink to, LongConsumer grown)

@@ -29,6 +29,7 @@ public final class PodSecurity {
 
   /**
    * Adds the missing {@code restricted} settings, and keeps those of the template and the task.
+   *
    * @param anyUser whether the image is known to work with any user
    */
   public static Pod restrict(Pod pod, boolean anyUser) {
@@ -52,6 +53,7 @@ public final class PodSecurity {
   /**
    * Disables setuid programs and the service account token, unless the template enables them. Used
    * for Signalbox namespaces that have their own OS user.
+   *
    * @param needsToken whether Argo's executor runs in the pod
    */
   static Pod confine(Pod pod, boolean needsToken) {

@@ -43,6 +43,7 @@ import java.util.function.Supplier;
 /**
  * Builds an attempt's Kubernetes objects. Scripts and secrets go into a Secret that the pod owns,
  * and no value passes through a shell or template engine.
+ *
  * @param template the operator's base manifest for the pod
  * @param secrets values that must not appear in the pod spec
  * @param workspace present if the attempt receives or produces files
@@ -96,6 +97,7 @@ public record PodSpecs(
 
   /**
    * Identifies the owner of pods.
+   *
    * @param cluster distinguishes Signalbox clusters that share a namespace
    * @param worker the worker's id
    */

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The parts of a pod's status that its attempt needs.
+ *
  * @param waits Kubernetes's reason why the pod has not started, or empty
  * @param hopeless whether that reason is unlikely to resolve by itself
  * @param startedMs wall time in epoch milliseconds; 0 if it never ran

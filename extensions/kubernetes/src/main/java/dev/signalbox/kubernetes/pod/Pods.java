@@ -1,9 +1,9 @@
 package dev.signalbox.kubernetes.pod;
 
-import dev.signalbox.server.platform.config.KubernetesConfig;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.AttemptState;
+import dev.signalbox.server.platform.config.KubernetesConfig;
 import dev.signalbox.worker.engine.container.CannotRunException;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -373,6 +373,7 @@ public final class Pods implements AutoCloseable {
 
   /**
    * Opens a pod's log, with a timestamp on each line.
+   *
    * @param since the timestamp to start at, or empty for all lines
    * @param follow whether to stream until the pod ends
    * @param giveUp as for {@link GuardedStream}

@@ -21,6 +21,7 @@ final class StartDeadline {
 
   /**
    * Checks whether to keep waiting for the pod.
+   *
    * @param waited the time since the first check
    * @throws CannotRunException if the deadline has passed
    */

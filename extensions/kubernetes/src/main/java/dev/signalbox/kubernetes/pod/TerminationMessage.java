@@ -9,6 +9,7 @@ import java.util.List;
 
 /**
  * A pod's termination message, which carries the task outputs.
+ *
  * @param bytesMax the length at which Kubernetes silently truncates it
  */
 record TerminationMessage(String text, int bytesMax) {

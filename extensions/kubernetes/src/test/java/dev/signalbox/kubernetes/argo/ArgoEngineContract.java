@@ -1,7 +1,5 @@
 package dev.signalbox.kubernetes.argo;
 
-import dev.signalbox.server.platform.config.ArgoConfig;
-import dev.signalbox.server.platform.config.KubernetesConfig;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.job.Action;
@@ -9,15 +7,17 @@ import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.validation.Engines;
-import dev.signalbox.rows.output.StreamKind;
-import dev.signalbox.worker.engine.AttemptListener;
-import dev.signalbox.worker.engine.AttemptOrder;
-import dev.signalbox.worker.engine.Engine;
-import dev.signalbox.worker.engine.container.SqlContainers;
 import dev.signalbox.kubernetes.pod.KubernetesCluster;
 import dev.signalbox.kubernetes.pod.KubernetesEngine;
 import dev.signalbox.kubernetes.pod.Pods;
 import dev.signalbox.kubernetes.pod.SharesCluster;
+import dev.signalbox.rows.output.StreamKind;
+import dev.signalbox.server.platform.config.ArgoConfig;
+import dev.signalbox.server.platform.config.KubernetesConfig;
+import dev.signalbox.worker.engine.AttemptListener;
+import dev.signalbox.worker.engine.AttemptOrder;
+import dev.signalbox.worker.engine.Engine;
+import dev.signalbox.worker.engine.container.SqlContainers;
 import dev.signalbox.worker.engine.tck.ProgramContract;
 import dev.signalbox.worker.engine.tck.Recorder;
 import java.io.IOException;

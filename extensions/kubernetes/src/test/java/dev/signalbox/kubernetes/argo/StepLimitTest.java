@@ -1,6 +1,5 @@
 package dev.signalbox.kubernetes.argo;
 
-import dev.signalbox.server.platform.config.ArgoConfig;
 import static dev.signalbox.kubernetes.pod.FakeApiServer.reply;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -13,6 +12,7 @@ import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunState;
 import dev.signalbox.kubernetes.pod.FakeApiServer;
 import dev.signalbox.kubernetes.pod.Pods;
+import dev.signalbox.server.platform.config.ArgoConfig;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

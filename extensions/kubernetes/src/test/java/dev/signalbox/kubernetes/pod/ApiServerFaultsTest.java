@@ -1,6 +1,5 @@
 package dev.signalbox.kubernetes.pod;
 
-import dev.signalbox.server.platform.config.KubernetesConfig;
 import static dev.signalbox.kubernetes.pod.FakeApiServer.reply;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -15,6 +14,7 @@ import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.rows.output.StreamKind;
+import dev.signalbox.server.platform.config.KubernetesConfig;
 import dev.signalbox.worker.engine.AttemptOrder;
 import dev.signalbox.worker.engine.container.SqlContainers;
 import dev.signalbox.worker.engine.tck.Recorder;

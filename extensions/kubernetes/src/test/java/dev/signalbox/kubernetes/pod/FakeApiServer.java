@@ -1,11 +1,11 @@
 package dev.signalbox.kubernetes.pod;
 
-import dev.signalbox.server.platform.config.KubernetesConfig;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
+import dev.signalbox.server.platform.config.KubernetesConfig;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

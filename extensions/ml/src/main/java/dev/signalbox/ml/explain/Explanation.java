@@ -5,6 +5,7 @@ import java.util.List;
 
 /**
  * How much each feature matters to a model.
+ *
  * @param measure the axis label of a bar chart of the importances
  * @param dotMeasure the axis label of a dot plot
  * @param features in the order of the model's columns

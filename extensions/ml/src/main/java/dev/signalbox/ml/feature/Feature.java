@@ -28,7 +28,7 @@ sealed interface Feature {
 
   int width();
 
-  /** The encoding in words, for the log. */
+  /** Describes how the column is converted to numbers, for the training log. */
   String describe();
 
   /** The name of one of this feature's matrix columns. */

@@ -40,6 +40,7 @@ public final class FeatureDerivation {
 
   /**
    * Derives the mapping. As in SQLFlow, columns that the clauses do not mention are features too.
+   *
    * @param label the position of the label's column
    * @param normalForm the normalized text of the clauses
    */

@@ -81,6 +81,7 @@ final class NumberDerivation {
 
   /**
    * The column as a numeric feature; empty if it has lists or categories.
+   *
    * @param requested whether the COLUMN clause asks for a number
    * @param shifted whether an offset may be subtracted, to keep precision
    */

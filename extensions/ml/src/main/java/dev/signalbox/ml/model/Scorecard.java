@@ -64,6 +64,7 @@ public final class Scorecard {
 
   /**
    * Logs the model's metrics, those of the constant baseline, and the confusion matrix.
+   *
    * @param verb the start of the first log line, such as "Validated on"
    */
   public void report(String verb, Consumer<String> log) {

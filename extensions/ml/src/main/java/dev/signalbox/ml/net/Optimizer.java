@@ -51,8 +51,9 @@ final class Optimizer {
 
   /**
    * Creates an optimizer.
+   *
    * @param penalty the L2 factor: it is multiplied by half the sum of the squared weights,
-   * excluding biases, and added to the mean loss
+   *     excluding biases, and added to the mean loss
    */
   Optimizer(Net net, Rule rule, double momentum, double penalty) {
     this.net = net;

@@ -71,6 +71,7 @@ public final class ModelStore {
 
   /**
    * The requested parts of a stored model.
+   *
    * @param checksums the checksums of all parts, including those not loaded
    */
   record Parts(Map<String, byte[]> loaded, Map<String, String> checksums) {}

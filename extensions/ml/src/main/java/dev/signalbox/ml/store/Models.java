@@ -97,7 +97,8 @@ public final class Models {
     context.log().line("This is version " + saved + " of " + name.text() + ".");
   }
 
-  private static void warnOfOtherClass(ExtendedSql.Context context, Model model, JsonNode previous) {
+  private static void warnOfOtherClass(
+      ExtendedSql.Context context, Model model, JsonNode previous) {
     int positive = model.scoring().positive();
     if (model.label().classes().size() == 2
         && !model.isClustering()
@@ -143,7 +144,8 @@ public final class Models {
   }
 
   /** Throws an {@link ExtendedException} if the table is missing, damaged or not a model. */
-  public static Model load(ExtendedSql.Context context, Name name) throws SQLException, IOException {
+  public static Model load(ExtendedSql.Context context, Name name)
+      throws SQLException, IOException {
     Version version = version(context, name);
     if (version.number() > 1) {
       context

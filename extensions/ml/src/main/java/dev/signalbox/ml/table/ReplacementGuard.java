@@ -85,8 +85,9 @@ final class ReplacementGuard {
   /**
    * Throws if the target is a user's own table. Otherwise adds the table comment that marks the
    * staging table as a replaceable result. Does neither with OVERWRITE.
+   *
    * @param training the TRAIN statement whose source tables must not be mistaken for old results;
-   * may be empty
+   *     may be empty
    */
   void admit(TableName staging, String training) throws SQLException {
     if (context.statement().overwrite()) {

@@ -57,8 +57,9 @@ final class ColumnParameters {
 
   /**
    * Builds XGBoost's {@code monotone_constraints} parameter.
+   *
    * @param target supplies the positive class; a constraint that names a column applies to that
-   * class's probability
+   *     class's probability
    * @param multiclass whether each class has its own trees, so that no probability is monotone
    */
   String monotone(Target target, boolean multiclass) {

@@ -16,6 +16,7 @@ import java.util.regex.Pattern;
 /**
  * Rejects training data that would not fit in memory before allocating it, because Linux silently
  * kills a process that exceeds its container's limit.
+ *
  * @param limitBytes {@code sql.memory}, or the task's lower limit
  * @param heapLimitBytes how much of the heap the data may use
  * @param totalBytes the memory of the container, or else of the machine

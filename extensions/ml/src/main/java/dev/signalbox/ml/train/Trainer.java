@@ -24,6 +24,7 @@ interface Trainer {
 
   /**
    * The features and target to train on, independent of the rows.
+   *
    * @param selected the names of the query's columns
    * @param earlier the model to continue from
    */
@@ -38,8 +39,9 @@ interface Trainer {
 
   /**
    * Trains a model, and may close the training rows.
+   *
    * @param validated when retraining on all rows after validation, the result of the first
-   * training; progress is then not logged. Otherwise null.
+   *     training; progress is then not logged. Otherwise null.
    */
   Result train(
       Plan plan, EncodedRows training, @Nullable EncodedRows validation, @Nullable Result validated)

@@ -1,14 +1,14 @@
 package dev.signalbox.jobfile.keys;
 
-import dev.signalbox.spi.task.TaskType;
-import dev.signalbox.spi.task.Setting;
-import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.jobfile.yaml.Fields;
 import dev.signalbox.jobfile.yaml.Problems;
 import dev.signalbox.jobfile.yaml.YamlNode;
+import dev.signalbox.spi.task.Setting;
+import dev.signalbox.spi.task.TaskType;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,9 +24,13 @@ public final class ExtensionKeys {
     this.type = type;
     table = new KeyTable<>(type.name());
     type.settings().forEach(this::declare);
-    action = task.key(type.name(), table.type().with("x-outputs", outputs()), type.description())
-        .alwaysWritten()
-        .from(TaskKeys.action(Action.Extension.class, own -> own.kind().equals(type.name()) ? table.write(own.settings()) : null));
+    action =
+        task.key(type.name(), table.type().with("x-outputs", outputs()), type.description())
+            .alwaysWritten()
+            .from(
+                TaskKeys.action(
+                    Action.Extension.class,
+                    own -> own.kind().equals(type.name()) ? table.write(own.settings()) : null));
   }
 
   /** Declares a task key for each task type that an installed extension provides. */
@@ -36,42 +40,62 @@ public final class ExtensionKeys {
 
   private void declare(Setting setting) {
     if (setting.form() == Setting.Form.MAP) {
-      table.key(setting.name(), Type.SCALAR.map(), setting.description())
+      table
+          .key(setting.name(), Type.SCALAR.map(), setting.description())
           .from(stored -> setting.entriesIn(stored).isEmpty() ? null : setting.entriesIn(stored));
       return;
     }
-    var key = table.key(setting.name(), Type.SCALAR, setting.description()).alwaysWritten().from(stored -> stored.get(setting.name()));
+    var key =
+        table
+            .key(setting.name(), Type.SCALAR, setting.description())
+            .alwaysWritten()
+            .from(stored -> stored.get(setting.name()));
     if (setting.form() == Setting.Form.REQUIRED_TEXT) {
       key.required();
     }
   }
 
-  Key<TaskSpec, Object> action() { return action; }
+  Key<TaskSpec, Object> action() {
+    return action;
+  }
 
-  private List<String> outputs() { return type.outputs().stream().map(TaskType.Output::name).toList(); }
+  private List<String> outputs() {
+    return type.outputs().stream().map(TaskType.Output::name).toList();
+  }
 
   /** The names of a task's outputs, if its type declares them. */
   public static Optional<List<String>> outputsOf(TaskSpec task) {
-    return TaskKeys.EXTENSIONS.stream().filter(each -> each.type.name().equals(task.action().kind())).findFirst().map(ExtensionKeys::outputs);
+    return TaskKeys.EXTENSIONS.stream()
+        .filter(each -> each.type.name().equals(task.action().kind()))
+        .findFirst()
+        .map(ExtensionKeys::outputs);
   }
 
   /** Reads the action of a task whose type is provided by an extension. */
   static Action read(Fields task) {
-    ExtensionKeys keys = TaskKeys.EXTENSIONS.stream().filter(each -> each.action.isIn(task)).findFirst().orElseThrow();
+    ExtensionKeys keys =
+        TaskKeys.EXTENSIONS.stream()
+            .filter(each -> each.action.isIn(task))
+            .findFirst()
+            .orElseThrow();
     Fields fields = keys.table.open(task, keys.action);
     Map<String, String> stored = new TreeMap<>();
     for (Setting setting : keys.type.settings()) {
       String name = setting.name();
       if (!fields.has(name)) {
         if (setting.form() == Setting.Form.REQUIRED_TEXT && fields.isMap()) {
-          fields.report(ErrorCode.JOB_MISSING_KEY, "is missing the required key " + Problems.quote(name));
+          fields.report(
+              ErrorCode.JOB_MISSING_KEY, "is missing the required key " + Problems.quote(name));
         }
       } else if (setting.form() == Setting.Form.MAP) {
         readMap(fields, setting, stored);
       } else {
-        Optional<String> text = fields.value(name, fields.node(name).orElseThrow(), Bounds.VALUE_BYTES_MAX);
+        Optional<String> text =
+            fields.value(name, fields.node(name).orElseThrow(), Bounds.VALUE_BYTES_MAX);
         text.ifPresent(given -> stored.put(name, given));
-        text.filter(given -> !given.contains("${")).flatMap(setting.problem()).ifPresent(problem -> fields.report(name, ErrorCode.JOB_INVALID_VALUE, problem));
+        text.filter(given -> !given.contains("${"))
+            .flatMap(setting.problem())
+            .ifPresent(problem -> fields.report(name, ErrorCode.JOB_INVALID_VALUE, problem));
       }
     }
     return new Action.Extension(keys.type.name(), stored);
@@ -86,8 +110,17 @@ public final class ExtensionKeys {
     }
     for (YamlNode.Entry entry : map.entries()) {
       String name = entry.key().text();
-      Optional<String> problem = name.contains("${") ? Optional.of("cannot contain a reference") : setting.problem().apply(name);
-      problem.ifPresent(why -> fields.report(key, entry.key(), ErrorCode.JOB_INVALID_VALUE, "has the name " + Problems.quote(name) + ", which " + why));
+      Optional<String> problem =
+          name.contains("${")
+              ? Optional.of("cannot contain a reference")
+              : setting.problem().apply(name);
+      problem.ifPresent(
+          why ->
+              fields.report(
+                  key,
+                  entry.key(),
+                  ErrorCode.JOB_INVALID_VALUE,
+                  "has the name " + Problems.quote(name) + ", which " + why));
       String text = fields.value(key, entry.value(), Bounds.VALUE_BYTES_MAX).orElse("");
       if (stored.put(setting.keyOf(name), text) != null) {
         Fields.duplicate(fields.problems(), entry.key(), Problems.quote(key));

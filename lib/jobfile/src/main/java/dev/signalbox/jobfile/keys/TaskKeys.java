@@ -1,7 +1,5 @@
 package dev.signalbox.jobfile.keys;
 
-import dev.signalbox.core.access.TaskVariables;
-import java.util.stream.Stream;
 import static dev.signalbox.jobfile.keys.Type.BOOLEAN;
 import static dev.signalbox.jobfile.keys.Type.DURATION;
 import static dev.signalbox.jobfile.keys.Type.SCALAR;
@@ -12,6 +10,7 @@ import static dev.signalbox.jobfile.keys.Type.oneOf;
 import static dev.signalbox.jobfile.keys.Type.oneOrMore;
 import static dev.signalbox.jobfile.keys.Type.text;
 
+import dev.signalbox.core.access.TaskVariables;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.expression.Condition;
 import dev.signalbox.core.job.Action;
@@ -38,6 +37,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 // Exempt from file-length: one table, whose order is that of the reference.
@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
 public final class TaskKeys {
   public static final KeyTable<TaskSpec> TABLE = new KeyTable<>("task");
 
-    private static final String SEPARATE_RUN =
+  private static final String SEPARATE_RUN =
       "`job` starts as a [separate run](../guides/outcomes.md#starting-another-job), and the task ends ";
 
   private static final Type<List<String>> VARIABLES =
@@ -55,7 +55,7 @@ public final class TaskKeys {
                   && (name.text().equals(TaskVariables.ALL) || Bounds.isVariable(name.text())),
           "names of variables, or \"*\" for all");
 
-public static final KeyTable<Void> RANGE = new KeyTable<>("range");
+  public static final KeyTable<Void> RANGE = new KeyTable<>("range");
   private static final Type<Integer> INTEGER = integer(Integer.MIN_VALUE, Integer.MAX_VALUE);
   public static final Key<Void, Integer> FROM =
       RANGE.key("from", INTEGER, "The first item.").required();
@@ -243,12 +243,13 @@ public static final KeyTable<Void> RANGE = new KeyTable<>("range");
               "A scripted outcome for tests. A server rejects it unless its configuration allows it.")
           .alwaysWritten()
           .from(action(Action.Fake.class, Action.Fake::script));
-  public static final Key<TaskSpec, String> JOB = TABLE
-        .key(
-            "job",
-            Type.FULL_NAME,
-            "A registered job to run as a [nested job](../guides/jobs.md#nested-jobs).")
-        .from(action(Action.JobCall.class, Action.JobCall::name));
+  public static final Key<TaskSpec, String> JOB =
+      TABLE
+          .key(
+              "job",
+              Type.FULL_NAME,
+              "A registered job to run as a [nested job](../guides/jobs.md#nested-jobs).")
+          .from(action(Action.JobCall.class, Action.JobCall::name));
   public static final Key<TaskSpec, Object> PARAMS =
       TABLE
           .key(
@@ -256,14 +257,16 @@ public static final KeyTable<Void> RANGE = new KeyTable<>("range");
               Type.VALUE.map(),
               "The parameters for `job`, the arguments for `python`, or the variables for `dbt`.")
           .from(TaskKeys::writeParams);
-  public static final Key<TaskSpec, Boolean> WAIT = TABLE
-        .key("wait", BOOLEAN, "If `false`, " + SEPARATE_RUN + "at once.")
-        .byDefault(true)
-        .from(task -> !task.startsRun());
-  public static final Key<TaskSpec, Boolean> SEPARATE = TABLE
-        .key("separate", BOOLEAN, "If `true`, " + SEPARATE_RUN + "as that run does.")
-        .byDefault(false)
-        .from(task -> task.action() instanceof Action.AwaitedJob);
+  public static final Key<TaskSpec, Boolean> WAIT =
+      TABLE
+          .key("wait", BOOLEAN, "If `false`, " + SEPARATE_RUN + "at once.")
+          .byDefault(true)
+          .from(task -> !task.startsRun());
+  public static final Key<TaskSpec, Boolean> SEPARATE =
+      TABLE
+          .key("separate", BOOLEAN, "If `true`, " + SEPARATE_RUN + "as that run does.")
+          .byDefault(false)
+          .from(task -> task.action() instanceof Action.AwaitedJob);
   public static final Key<TaskSpec, Object> WAIT_FOR =
       TABLE
           .key(
@@ -274,7 +277,7 @@ public static final KeyTable<Void> RANGE = new KeyTable<>("range");
               task -> task.action() instanceof Action.Wait ? WaitForKeys.TABLE.write(task) : null);
 
   static final List<ExtensionKeys> EXTENSIONS = ExtensionKeys.declareAll(TABLE);
-public static final Key<TaskSpec, Map<String, String>> ENV =
+  public static final Key<TaskSpec, Map<String, String>> ENV =
       TABLE
           .key(
               "env",
@@ -377,14 +380,18 @@ public static final Key<TaskSpec, Map<String, String>> ENV =
   public static final Key<TaskSpec, Map<String, String>> DESCRIPTIONS =
       DatasetKeys.descriptions(TABLE);
   public static final Key<TaskSpec, List<String>> SENDS = DatasetKeys.sends(TABLE);
-  static final Key<TaskSpec, List<String>> READS_VARS = option(
-        "reads-vars", VARIABLES,
-        TaskOption.READS_VARS,
-        "The [variables](../guides/variables.md#variables-that-tasks-set) that each attempt gets with their current values, or `\"*\"` for all.");
-  static final Key<TaskSpec, List<String>> SETS_VARS = option(
-        "sets-vars", VARIABLES,
-        TaskOption.SETS_VARS,
-        "The variables that the task may set or delete, or `\"*\"` for all.");
+  static final Key<TaskSpec, List<String>> READS_VARS =
+      option(
+          "reads-vars",
+          VARIABLES,
+          TaskOption.READS_VARS,
+          "The [variables](../guides/variables.md#variables-that-tasks-set) that each attempt gets with their current values, or `\"*\"` for all.");
+  static final Key<TaskSpec, List<String>> SETS_VARS =
+      option(
+          "sets-vars",
+          VARIABLES,
+          TaskOption.SETS_VARS,
+          "The variables that the task may set or delete, or `\"*\"` for all.");
   static final Key<TaskSpec, PoolUse> POOL =
       option(
           "pool",
@@ -420,7 +427,10 @@ public static final Key<TaskSpec, Map<String, String>> ENV =
 
   /** The keys that say what a task does. A task has exactly one of them. */
   public static final List<Key<TaskSpec, ?>> ACTIONS =
-      Stream.<Key<TaskSpec, ?>>concat(Stream.of(COMMAND, SCRIPT, PYTHON, DBT, SQL, LOAD, FAKE, JOB, WAIT_FOR), EXTENSIONS.stream().map(ExtensionKeys::action)).toList();
+      Stream.<Key<TaskSpec, ?>>concat(
+              Stream.of(COMMAND, SCRIPT, PYTHON, DBT, SQL, LOAD, FAKE, JOB, WAIT_FOR),
+              EXTENSIONS.stream().map(ExtensionKeys::action))
+          .toList();
 
   /**
    * The keys allowed in a hook, a task that runs before or after the job's other tasks. Its place

@@ -1,6 +1,5 @@
 package dev.signalbox.jobfile.keys;
 
-import java.util.stream.Collectors;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.ActionCodec;
 import dev.signalbox.core.job.Bounds;
@@ -12,6 +11,7 @@ import dev.signalbox.jobfile.yaml.YamlNode;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -35,8 +35,15 @@ public enum TaskKind {
   LOAD(TaskKeys.LOAD, "", Group.PROGRAM, "into", "container pod-template"),
   FAKE(TaskKeys.FAKE, "", Group.PROGRAM, "", "datasource container pod-template"),
   /** Covers all task types that extensions provide. */
-EXTENSION(TaskKeys.EXTENSIONS.stream().map(each -> each.action().name()).collect(Collectors.joining(" ")), "", Group.EXTENSION, "", ""),
-QUERY(TaskKeys.WAIT_FOR, "sql", Group.QUERY, "", "container pod-template"),
+  EXTENSION(
+      TaskKeys.EXTENSIONS.stream()
+          .map(each -> each.action().name())
+          .collect(Collectors.joining(" ")),
+      "",
+      Group.EXTENSION,
+      "",
+      ""),
+  QUERY(TaskKeys.WAIT_FOR, "sql", Group.QUERY, "", "container pod-template"),
   DELAY(TaskKeys.WAIT_FOR, "delay", Group.DELAY, "", "runs-on"),
   TIME(TaskKeys.WAIT_FOR, "time", Group.WAIT, "", ""),
   APPROVAL(TaskKeys.WAIT_FOR, "approval", Group.WAIT, "", ""),
@@ -71,8 +78,10 @@ QUERY(TaskKeys.WAIT_FOR, "sql", Group.QUERY, "", "container pod-template"),
         "datasource setup env secrets secret-files identity workdir retries timeout pool priority resources limits runs-on container pod-template",
         "\"checks\" alone"),
     QUERY(Group.PROCESS + " setup parallel retry", "\"wait-for\""),
-    EXTENSION("tears-down env secrets secret-files workdir artifacts artifacts-from artifacts-always retries timeout on-timeout repeat pool priority grace resources runs-on", "this type of task"),
-CALL("params", "\"job\"; set it in the tasks of that job"),
+    EXTENSION(
+        "tears-down env secrets secret-files workdir artifacts artifacts-from artifacts-always retries timeout on-timeout repeat pool priority grace resources runs-on",
+        "this type of task"),
+    CALL("params", "\"job\"; set it in the tasks of that job"),
     WAIT("tears-down timeout on-timeout runs-on", "\"wait-for\", which starts no program"),
     DELAY("tears-down runs-on", "a delay");
 
@@ -90,7 +99,7 @@ CALL("params", "\"job\"; set it in the tasks of that job"),
   }
 
   /** The action's job file key. For {@link #EXTENSION}, a space-separated list of keys. */
-private final String action;
+  private final String action;
 
   private final String selector;
   private final Group group;
@@ -99,16 +108,19 @@ private final String action;
 
   /**
    * Declares a kind.
+   *
    * @param selector distinguishes kinds with the same action: a key inside {@code wait-for}, a task
-   * key and value, or empty
+   *     key and value, or empty
    * @param more the keys that it accepts besides those of its group
    * @param notInherited the keys that it accepts, but does not get from {@code defaults}
    */
   TaskKind(
       Key<TaskSpec, ?> action, String selector, Group group, String more, String notInherited) {
-    this(action.name(), selector, group, more, notInherited); }
+    this(action.name(), selector, group, more, notInherited);
+  }
 
- TaskKind(String actions, String selector, Group group, String more, String notInherited) { this.action = actions;
+  TaskKind(String actions, String selector, Group group, String more, String notInherited) {
+    this.action = actions;
     this.selector = selector;
     this.group = group;
     this.keys = " " + group.keys + " " + more + " ";
@@ -151,7 +163,8 @@ private final String action;
       case Action.Sql _ -> SQL;
       case Action.Checks _ -> CHECKS;
       case Action.Copy copy -> copy.loadsFile() ? LOAD : SQL;
-      case Action.Fake _ -> FAKE; case Action.Extension _ -> EXTENSION;
+      case Action.Fake _ -> FAKE;
+      case Action.Extension _ -> EXTENSION;
       case Action.DetachedJob _ -> DETACHED_JOB;
       case Action.AwaitedJob _ -> AWAITED_JOB;
       case Action.NestedJob _ -> NESTED_JOB;
@@ -172,7 +185,8 @@ private final String action;
       case SQL, QUERY -> sql(fields);
       case CHECKS ->
           CheckKeys.read(fields, TaskKeys.DATASOURCE.get(fields), TaskKeys.SETUP.get(fields));
-      case LOAD -> CopySpec.LOAD; case EXTENSION -> ExtensionKeys.read(fields);
+      case LOAD -> CopySpec.LOAD;
+      case EXTENSION -> ExtensionKeys.read(fields);
       case FAKE -> new Action.Fake(TaskKeys.FAKE.get(fields));
       case NESTED_JOB, DETACHED_JOB, AWAITED_JOB -> call(fields, namespace);
       case DELAY, TIME, APPROVAL, DATASET_WAIT, URL, FILE -> new Action.Probe("", "", "", 0);
@@ -218,8 +232,10 @@ private final String action;
     return action;
   }
 
-/** The job file keys that select this kind. Only {@link #EXTENSION} can have several. */
-public List<String> actions() { return action.isEmpty() ? List.of() : List.of(action.split(" ", -1)); }
+  /** The job file keys that select this kind. Only {@link #EXTENSION} can have several. */
+  public List<String> actions() {
+    return action.isEmpty() ? List.of() : List.of(action.split(" ", -1));
+  }
 
   /** The key inside {@code wait-for} that selects this kind, or empty. */
   public String target() {
@@ -245,10 +261,15 @@ public List<String> actions() { return action.isEmpty() ? List.of() : List.of(ac
   }
 
   /** Reports each key of the task that this kind does not accept. */
-  public void rejectOthers(Fields task) { String own = actions().stream().filter(task::has).findFirst().orElse(action);
+  public void rejectOthers(Fields task) {
+    String own = actions().stream().filter(task::has).findFirst().orElse(action);
     for (Key<TaskSpec, ?> key : TaskKeys.TABLE.keys()) {
-      if (!key.isIn(task) || key.name().equals(own)) { continue; }
- if (TaskKeys.ACTIONS.contains(key)) { key.reject(task, "conflicts with \"" + own + "\"; a task has only one action"); } else if (!accepts(key)) {
+      if (!key.isIn(task) || key.name().equals(own)) {
+        continue;
+      }
+      if (TaskKeys.ACTIONS.contains(key)) {
+        key.reject(task, "conflicts with \"" + own + "\"; a task has only one action");
+      } else if (!accepts(key)) {
         key.reject(task, whyNot(key));
       }
     }
@@ -258,7 +279,8 @@ public List<String> actions() { return action.isEmpty() ? List.of() : List.of(ac
     List<String> actions =
         Stream.of(values())
             .filter(kind -> kind.accepts(key) && kind != QUERY && kind != CHECKS)
-            .flatMap(kind -> kind.actions().stream()).map(name -> "\"" + name + "\"")
+            .flatMap(kind -> kind.actions().stream())
+            .map(name -> "\"" + name + "\"")
             .distinct()
             .toList();
     if (actions.size() > NAMED_ACTIONS_MAX && !group.conflict.isEmpty()) {

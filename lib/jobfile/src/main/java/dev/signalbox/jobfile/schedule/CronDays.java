@@ -6,11 +6,12 @@ import java.util.Locale;
 /**
  * The two day fields of a cron rule. As in cron, a day must match both if either starts with {@code
  * *}, and otherwise at least one.
+ *
  * @param days the days of the month, as a bit mask
  * @param last whether the month's last day matches
  * @param weekdays a bit mask, with Sunday as 0
  * @param counted days such as the second Monday: bit {@code 6 * weekday + n}, where n = 0 is the
- * last
+ *     last
  * @param both whether a day must match both fields
  */
 record CronDays(long days, boolean last, long weekdays, long counted, boolean both) {

@@ -5,6 +5,7 @@ import java.util.Locale;
 
 /**
  * A cron field and its range. Parsed values are bit masks, where bit n stands for the number n.
+ *
  * @param names the names of its numbers, starting at {@code first}
  */
 record CronField(String what, int first, int last, List<String> names) {
@@ -77,6 +78,7 @@ record CronField(String what, int first, int last, List<String> names) {
 
   /**
    * The nearest set bit, starting at {@code from}.
+   *
    * @param step 1 to search upward, -1 downward
    * @return -1 if there is none
    */

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A cron rule, and its times in a time zone. It must cost about a microsecond, because a new leader
  * may read a million schedules.
+ *
  * <p>A rule with specific hours follows local time. A time in a DST gap runs right after the gap,
  * and a repeated time runs only the first time. A rule for every hour follows elapsed time, so it
  * neither pauses nor doubles. With {@link Dst#EXACT}, all rules follow elapsed time.
@@ -62,6 +63,7 @@ public final class CronRule {
 
   /**
    * Parses five fields, six with seconds, or a name such as {@code @daily}.
+   *
    * @throws IllegalArgumentException if the rule is invalid
    */
   public static CronRule parse(String text) {
@@ -155,6 +157,7 @@ public final class CronRule {
 
   /**
    * The nearest matching local time, ignoring clock changes.
+   *
    * @param from inclusive; a whole second
    * @param step 1 to search forward, -1 backward
    */

@@ -89,8 +89,9 @@ public final class CronSyntax {
    * standard cron. When the day of month or the weekday is a star with a step, those tools run if
    * either field matches, but cron requires both. Such a star is therefore replaced with an
    * explicit range.
+   *
    * @param stepOfOneRestricts true for supercronic; the others treat a star with step 1 as a plain
-   * star
+   *     star
    */
   public static String withEitherDay(String rule, boolean stepOfOneRestricts) {
     List<String> fields = new ArrayList<>(fields(rule));

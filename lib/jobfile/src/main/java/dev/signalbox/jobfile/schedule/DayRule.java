@@ -45,6 +45,7 @@ final class DayRule {
 
   /**
    * Parses a rule.
+   *
    * @param lastDay reads the value of UNTIL
    * @throws IllegalArgumentException if a part is invalid or unsupported
    */

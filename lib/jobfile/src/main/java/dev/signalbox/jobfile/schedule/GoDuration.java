@@ -18,6 +18,7 @@ public final class GoDuration {
 
   /**
    * Parses robfig/cron's {@code @every} interval, rounded down to seconds and at least 1 s.
+   *
    * @throws IllegalArgumentException if the text is not a duration
    */
   public static long everyMs(String text) {

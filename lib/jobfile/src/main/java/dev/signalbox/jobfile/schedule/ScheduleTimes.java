@@ -58,6 +58,7 @@ public final class ScheduleTimes {
 
   /**
    * Parses the schedule's rules.
+   *
    * @throws IllegalArgumentException if a rule is invalid
    * @throws java.time.DateTimeException if there is no such time zone
    */
@@ -75,6 +76,7 @@ public final class ScheduleTimes {
 
   /**
    * The upcoming scheduled times.
+   *
    * @param untilMs the list is complete up to this time
    */
   public record Found(List<Tick> ticks, long untilMs) {}

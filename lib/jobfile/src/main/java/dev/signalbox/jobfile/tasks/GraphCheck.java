@@ -1,7 +1,5 @@
 package dev.signalbox.jobfile.tasks;
 
-import java.util.Optional;
-import dev.signalbox.jobfile.keys.ExtensionKeys;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.expression.References;
 import dev.signalbox.core.expression.ValueNames;
@@ -9,6 +7,7 @@ import dev.signalbox.core.job.Parameter;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.validation.Cycle;
+import dev.signalbox.jobfile.keys.ExtensionKeys;
 import dev.signalbox.jobfile.yaml.Problem.Place;
 import dev.signalbox.jobfile.yaml.Problems;
 import dev.signalbox.jobfile.yaml.YamlNode;
@@ -16,6 +15,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -88,7 +88,12 @@ final class GraphCheck {
         }
         TaskSpec source = tasks.get(ValueNames.taskOf(name));
 
-        Reference reference = new Reference(placeOf(task.name()), name); if (source != null && !reported.contains(reference) && reportUndeclared(source, reference)) { reported.add(reference); }
+        Reference reference = new Reference(placeOf(task.name()), name);
+        if (source != null
+            && !reported.contains(reference)
+            && reportUndeclared(source, reference)) {
+          reported.add(reference);
+        }
         if (!task.needs().contains(ValueNames.taskOf(name))
             && !task.get(TaskOption.READS).contains(ValueNames.taskOf(name))
             && reported.add(reference)) {
@@ -115,15 +120,27 @@ final class GraphCheck {
     }
   }
 
-  /** Reports a reference to an output that the task's type does not have, and returns whether it did. */
- private boolean reportUndeclared(TaskSpec source, Reference reference) {
-   String output = reference.name().substring(ValueNames.outputsOf(source.name()).length());
-   Optional<List<String>> declared = ExtensionKeys.outputsOf(source).filter(all -> !all.contains(output) && !output.equals("state"));
-   declared.ifPresent(all -> problems.add(reference.place(), ErrorCode.JOB_INVALID_VALUE, reference.name() + " has no value; the task's outputs are " + String.join(", ", all)));
-   return declared.isPresent();
- }
+  /**
+   * Reports a reference to an output that the task's type does not have, and returns whether it
+   * did.
+   */
+  private boolean reportUndeclared(TaskSpec source, Reference reference) {
+    String output = reference.name().substring(ValueNames.outputsOf(source.name()).length());
+    Optional<List<String>> declared =
+        ExtensionKeys.outputsOf(source)
+            .filter(all -> !all.contains(output) && !output.equals("state"));
+    declared.ifPresent(
+        all ->
+            problems.add(
+                reference.place(),
+                ErrorCode.JOB_INVALID_VALUE,
+                reference.name()
+                    + " has no value; the task's outputs are "
+                    + String.join(", ", all)));
+    return declared.isPresent();
+  }
 
- private static String outputAdvice(String source, Set<String> names) {
+  private static String outputAdvice(String source, Set<String> names) {
     if (names.contains(source)) {
       return " is read here; add " + Problems.quote(source) + " to the task's \"needs\"";
     }

@@ -77,7 +77,8 @@ record ReferenceCheck(TaskSpec task, List<Parameter> declared) {
   /** The task's strings that Signalbox interprets itself instead of passing to a program. */
   private Stream<String> ownTexts() {
     boolean passedOn =
-        task.action() instanceof Action.Program && !(task.action() instanceof Action.Copy || task.action() instanceof Action.Extension);
+        task.action() instanceof Action.Program
+            && !(task.action() instanceof Action.Copy || task.action() instanceof Action.Extension);
     return Stream.of(
             passedOn ? List.<String>of() : task.action().texts(),
             List.of(task.workdir(), task.files().workspace()),

@@ -39,6 +39,7 @@ public final class TaskListReader {
 
   /**
    * Creates a reader for one job.
+   *
    * @param directory the job file's directory, or empty if the job runs elsewhere
    * @param assets the sizes of the job's assets, by path
    */

@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 final class TemplateProcess {
   /**
    * The limits for all templates of one request.
+   *
    * @param cpu the main time limit, which is independent of machine load
    * @param elapsed ends a process that hangs without using the CPU
    */

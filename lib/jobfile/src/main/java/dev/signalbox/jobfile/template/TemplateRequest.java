@@ -9,10 +9,11 @@ import java.util.TreeMap;
 
 /**
  * A request to render or check the templates of one job.
+ *
  * @param syntaxOnly check the templates instead of rendering them
  * @param files the templates, and the files that they may include, by path
  * @param values what templates can read, by name: {@code tick}, or {@code params.day} for the entry
- * {@code day} of the map {@code params}
+ *     {@code day} of the map {@code params}
  * @param nowMs the current time as templates see it
  */
 public record TemplateRequest(

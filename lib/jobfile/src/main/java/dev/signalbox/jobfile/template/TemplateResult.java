@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 
 /**
  * The result of one template.
+ *
  * @param text the rendered file, or the error message
  */
 public record TemplateResult(String template, Status status, String text) {

@@ -52,6 +52,7 @@ public final class Templates {
 
   /**
    * Creates a renderer.
+   *
    * @param files the files that templates may include, by path
    * @param nowMs the current time as templates see it
    */

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A user's test of jobs: a scenario and its expected results.
+ *
  * @param job the job to run once; empty to run schedules over a time range
  * @param tick the run's scheduled time in epoch milliseconds, or -1
  * @param fromMs the start of the time range, or -1
@@ -63,6 +64,7 @@ public record JobTest(
 
   /**
    * The expected results. Empty fields are not checked.
+   *
    * @param state the run's state, such as {@code FAILED}
    * @param tasks the task states by name
    * @param order tasks that must start in this relative order

@@ -17,6 +17,7 @@ import java.util.TreeMap;
 /**
  * The configuration of the temporary server for a test with real tasks. Both sides are the same
  * build, so the encoding is unversioned.
+ *
  * @param job the full name of the job whose tasks are stubbed
  * @param labels the labels that the worker needs to run every task
  * @param resources the resources that it needs

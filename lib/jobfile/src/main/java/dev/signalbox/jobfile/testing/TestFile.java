@@ -83,6 +83,7 @@ public final class TestFile {
   public sealed interface Result {
     /**
      * A valid test file.
+     *
      * @param jobs the paths of job files, relative to the test file's directory; may be empty
      */
     record Good(List<String> jobs, List<JobTest> tests) implements Result {}

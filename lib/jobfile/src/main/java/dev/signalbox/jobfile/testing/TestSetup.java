@@ -4,6 +4,7 @@ import java.util.Map;
 
 /**
  * What a test prepares before its run. Tests without real tasks use only the variables.
+ *
  * @param seeds SQL programs by data source, in the order in which they run
  */
 public record TestSetup(

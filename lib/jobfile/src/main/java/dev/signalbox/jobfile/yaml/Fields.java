@@ -40,6 +40,7 @@ public final class Fields {
 
   /**
    * Wraps a YAML map. Any other node is reported, and has no fields.
+   *
    * @param what names the map in messages, e.g. {@code task "load"}
    */
   public static Fields of(Problems problems, String what, YamlNode node, List<String> known) {

@@ -4,6 +4,7 @@ import dev.signalbox.core.error.ErrorCode;
 
 /**
  * An error at a position in a file.
+ *
  * @param code see docs/reference/errors.md
  * @param message what is wrong and how to fix it
  */

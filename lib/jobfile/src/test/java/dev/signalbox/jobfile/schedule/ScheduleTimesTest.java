@@ -110,8 +110,7 @@ class ScheduleTimesTest {
     "0 0 * * 1, 2023-11-08T00:00:00Z, 2023-11-06T00:00:00Z, 2023-11-13T00:00:00Z",
     "0 0 * * *, 2023-11-10T00:00:00Z, 2023-11-09T00:00:00Z, 2023-11-10T00:00:00Z",
   })
-  void arbitraryTimeGetsItsEnclosingInterval(
-      String rule, String time, String from, String to) {
+  void arbitraryTimeGetsItsEnclosingInterval(String rule, String time, String from, String to) {
     Tick tick = times("UTC", 0, rule).at(Instant.parse(time).toEpochMilli());
     assertThat(Instant.ofEpochMilli(tick.fromMs())).hasToString(from);
     assertThat(Instant.ofEpochMilli(tick.toMs())).hasToString(to);
@@ -128,8 +127,7 @@ class ScheduleTimesTest {
           0 * * * *    | 24 | 2023-12-14T09:00:00Z | 2023-12-15T08:00:00Z
           0 18,0 * * * |  2 | 2023-12-14T18:00:00Z | 2023-12-15T00:00:00Z
           """)
-  void dependsOnUpstreamTicksWithinTheWindow(
-      String rule, int count, String first, String last) {
+  void dependsOnUpstreamTicksWithinTheWindow(String rule, int count, String first, String last) {
     Tick tick =
         times("UTC", 0, "0 8 * * *").at(Instant.parse("2023-12-15T08:00:00Z").toEpochMilli());
     List<Tick> needed = times("UTC", 0, rule).between(tick.fromMs() + 1, tick.toMs(), 100);
@@ -168,7 +166,8 @@ class ScheduleTimesTest {
 
   @Test
   void excludedDaysHaveNoTickAndJoinTheNextWindow() {
-    Schedule daily = plan("0 6 * * *").schedule().withExceptAndJitter(List.of("2026-12-25", "2026-12-26"), 0);
+    Schedule daily =
+        plan("0 6 * * *").schedule().withExceptAndJitter(List.of("2026-12-25", "2026-12-26"), 0);
     long fromMs = Instant.parse("2026-12-24T12:00:00Z").toEpochMilli();
     Tick next = new ScheduleTimes(daily).after(fromMs, 1).ticks().getFirst();
     assertThat(next.text()).isEqualTo("2026-12-27T06:00:00Z");

@@ -1,12 +1,12 @@
 package dev.signalbox.jobfile.yaml;
 
-import java.util.stream.Collectors;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -107,7 +107,10 @@ class YamlStyleTest {
     return switch (node) {
       case YamlNode.Scalar scalar -> scalar.isNull() ? scalar : scalar.text();
       case YamlNode.Sequence list -> list.items().stream().map(YamlStyleTest::texts).toList();
-      case YamlNode.Mapping map -> map.entries().stream().collect(Collectors.toMap(entry -> entry.key().text(), entry -> texts(entry.value())));
+      case YamlNode.Mapping map ->
+          map.entries().stream()
+              .collect(
+                  Collectors.toMap(entry -> entry.key().text(), entry -> texts(entry.value())));
     };
   }
 }

@@ -11,6 +11,7 @@ import java.util.zip.CRC32C;
 /**
  * Result rows as Arrow record batch buffers. This is the columnar encoding of {@link Frame.Rows},
  * described in docs/reference/api.md.
+ *
  * <p>Its first byte is 0, which the older row-wise encoding reads as "no rows". A task supervisor
  * (the process that stores task output) that still runs an old release therefore accepts the data
  * and stores it unchanged.

@@ -200,6 +200,7 @@ public final class FrameCodec {
 
   /**
    * Appends an encoded {@link Frame.Rows}.
+   *
    * @param rows the rows as encoded by {@link #writeRow}
    */
   public static void writeRows(int count, ByteWriter rows, ByteWriter out) {
@@ -210,6 +211,7 @@ public final class FrameCodec {
 
   /**
    * Decodes rows from either the row-wise or the columnar encoding.
+   *
    * @throws MalformedException if the bytes are invalid
    */
   public static List<List<Value>> unpackRows(byte[] packed) {

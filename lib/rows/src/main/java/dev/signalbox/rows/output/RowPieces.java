@@ -35,6 +35,7 @@ public final class RowPieces<E extends Exception> {
 
   /**
    * Encodes the row and emits its pieces in order.
+   *
    * @param row a row of at most {@link FrameCodec#ROW_BYTES_MAX}, as measured by {@link #bytes}
    */
   public static <E extends Exception> void of(List<Value> row, Taker<E> taker) throws E {

@@ -12,6 +12,7 @@ import java.util.Map;
 
 /**
  * The request for a SQL process that runs in a container. The worker passes it as a secret file.
+ *
  * @param connection the settings that open the data source, including passwords
  * @param memoryBytes the memory limit of the database engine
  * @param outputBytesMax the limit on the total size of the output frames

@@ -8,6 +8,7 @@ import java.util.Optional;
 /**
  * A chunk of binary task output, encoded as one line of a container's text-only log. All other
  * lines in that log are human-readable output.
+ *
  * @param offset the number of output bytes before this chunk, so that a reader can detect gaps
  * @param bytes the chunk, which may start or end in the middle of an output record
  */

@@ -10,6 +10,7 @@ import java.util.Map;
  * The message that asks a SQL process to run one program. The process reads one from stdin for each
  * program. It may contain secrets, because it never appears on disk, in an argument list or in the
  * environment.
+ *
  * @param orderFile the path of the file with the program's {@link SqlOrder}
  * @param workdir the working directory, against which the program's relative paths are resolved
  * @param connection the settings that open the data source

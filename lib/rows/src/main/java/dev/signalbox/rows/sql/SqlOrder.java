@@ -11,6 +11,7 @@ import java.util.Map;
 /**
  * The request to the SQL process to run one program. It is passed in a file, so that neither the
  * program nor a secret in the data source appears in an argument list.
+ *
  * @param sql the statements as the user wrote them, and where and how to run them
  * @param params the run's parameters, which the program reads as variables
  * @param defaultDatabasePath the path of the {@code default} data source's file

@@ -1,12 +1,12 @@
 package dev.signalbox.spi.task;
-import java.util.Map;
-import java.nio.file.Path;
-import java.io.PrintStream;
-import java.util.Optional;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.StandardOpenOption;
 
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Map;
+import java.util.Optional;
 
 /**
  * What an attempt reads and writes.
@@ -16,7 +16,8 @@ import java.nio.file.StandardOpenOption;
  * @param log the attempt's log, in which the supervisor masks secrets
  * @param outputsFile the file that {@code SIGNALBOX_VALUES} names
  */
-public record TaskContext(Map<String, String> settings, Path directory, PrintStream log, Path outputsFile) {
+public record TaskContext(
+    Map<String, String> settings, Path directory, PrintStream log, Path outputsFile) {
   public Optional<String> text(Setting setting) {
     return Optional.ofNullable(settings.get(setting.name()));
   }
@@ -27,6 +28,10 @@ public record TaskContext(Map<String, String> settings, Path directory, PrintStr
 
   /** Sets an output to one line of JSON. It is recorded even if the attempt then fails. */
   public void set(TaskType.Output output, String json) throws IOException {
-    Files.writeString(outputsFile, output.name() + ":=" + json + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+    Files.writeString(
+        outputsFile,
+        output.name() + ":=" + json + "\n",
+        StandardOpenOption.CREATE,
+        StandardOpenOption.APPEND);
   }
 }

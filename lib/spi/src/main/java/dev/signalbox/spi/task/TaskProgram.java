@@ -1,14 +1,14 @@
 package dev.signalbox.spi.task;
-import java.util.Map;
-import java.util.TreeMap;
-import java.nio.file.Path;
-import java.io.IOException;
+
 import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.spi.Extensions;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
-import dev.signalbox.spi.Extensions;
-
 
 /** The main class that runs one attempt of an extension task. Its argument is the type's name. */
 public final class TaskProgram {
@@ -37,7 +37,13 @@ public final class TaskProgram {
       for (int at = 0; at < Integer.parseInt(variable(COUNT)); at++) {
         settings.put(variable(KEY + at), variable(VALUE + at));
       }
-      run(arguments[0], new TaskContext(settings, Path.of("").toAbsolutePath(), System.out, Path.of(variable("SIGNALBOX_VALUES"))));
+      run(
+          arguments[0],
+          new TaskContext(
+              settings,
+              Path.of("").toAbsolutePath(),
+              System.out,
+              Path.of(variable("SIGNALBOX_VALUES"))));
     } catch (IOException e) {
       System.out.flush();
       System.err.println(ErrorCode.EXEC_EXTENSION_FAILED.message(String.valueOf(e.getMessage())));
@@ -48,18 +54,25 @@ public final class TaskProgram {
   }
 
   private static String variable(String name) throws IOException {
-    return Optional.ofNullable(System.getenv(name)).orElseThrow(() -> new IOException(name + " is not set; only a worker starts this program"));
+    return Optional.ofNullable(System.getenv(name))
+        .orElseThrow(
+            () -> new IOException(name + " is not set; only a worker starts this program"));
   }
 
   /** Checks the settings, and runs the attempt. */
-  public static void run(String name, TaskContext context) throws IOException, InterruptedException {
-    TaskType type = Extensions.all(TaskType.class).stream().filter(each -> each.declaration().name().equals(name)).findFirst()
-        .orElseThrow(() -> new IOException("this worker lacks the task type " + name));
+  public static void run(String name, TaskContext context)
+      throws IOException, InterruptedException {
+    TaskType type =
+        Extensions.all(TaskType.class).stream()
+            .filter(each -> each.declaration().name().equals(name))
+            .findFirst()
+            .orElseThrow(() -> new IOException("this worker lacks the task type " + name));
     Set<String> unknown = new TreeSet<>(context.settings().keySet());
     for (Setting setting : type.declaration().settings()) {
       Optional<String> problem = context.text(setting).flatMap(setting.problem());
       if (problem.isPresent()) {
-        throw new IOException("with its references replaced, \"" + setting.name() + "\" " + problem.get());
+        throw new IOException(
+            "with its references replaced, \"" + setting.name() + "\" " + problem.get());
       }
       unknown.removeIf(key -> key.equals(setting.name()) || key.startsWith(setting.keyOf("")));
     }

@@ -1,8 +1,8 @@
 package dev.signalbox.spi.task;
-import java.util.List;
-import java.io.IOException;
-import dev.signalbox.spi.Extensions;
 
+import dev.signalbox.spi.Extensions;
+import java.io.IOException;
+import java.util.List;
 
 /**
  * A task type provided by an extension. Its job file parser, JSON Schema, reference documentation
@@ -11,10 +11,16 @@ import dev.signalbox.spi.Extensions;
 public interface TaskType {
   /**
    * A task type's settings and outputs. Descriptions are Markdown for the documentation.
+   *
    * @param name the task's key in a job file, which holds a map of the settings
    * @param example the value of that key, as one line of YAML
    */
-  record Declaration(String name, String description, String example, List<Setting> settings, List<Output> outputs) {}
+  record Declaration(
+      String name,
+      String description,
+      String example,
+      List<Setting> settings,
+      List<Output> outputs) {}
 
   /** A value that later tasks can read. */
   record Output(String name, String description) {}
@@ -23,7 +29,8 @@ public interface TaskType {
   Declaration declaration();
 
   /**
-   * Runs one attempt in a process of its own, as the namespace's OS user. A timeout or a cancellation terminates the process.
+   * Runs one attempt in a process of its own, as the namespace's OS user. A timeout or a
+   * cancellation terminates the process.
    *
    * @throws IOException fails the attempt; users read the message
    */

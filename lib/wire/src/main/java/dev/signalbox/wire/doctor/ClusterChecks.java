@@ -22,8 +22,9 @@ public final class ClusterChecks {
 
   /**
    * Evaluates a cluster's health.
+   *
    * @param hasWarnings false if {@code info} may omit warnings, because the caller is not an admin
-   * or the server is older
+   *     or the server is older
    */
   public static List<Check> judge(ClusterInfo info, boolean hasWarnings) {
     Optional<ClusterInfo.Member> leader =

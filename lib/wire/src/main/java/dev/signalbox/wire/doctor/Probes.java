@@ -37,6 +37,7 @@ public final class Probes {
 
   /**
    * Starts a probe.
+   *
    * @param advice shown to the user if the probe times out
    */
   public void start(String name, String advice, Callable<List<Check>> probe) {

@@ -141,6 +141,7 @@ public final class BackupFile {
 
   /**
    * Reads all parts. The checksum is verified last, so trust them only after this returns.
+   *
    * @throws IOException with SB-BACKUP-400 if the file is missing, damaged, or not a backup
    */
   void read(Parts parts) throws IOException {

@@ -61,6 +61,7 @@ public record BackupSource(
   /**
    * Writes a backup. Only one runs at a time, because a process can hold the database's lock only
    * once.
+   *
    * @param summary receives what the backup includes and omits
    * @param waiting called every second while a database is locked; may throw to stop the backup
    */

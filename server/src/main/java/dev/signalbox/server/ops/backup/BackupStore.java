@@ -79,6 +79,7 @@ abstract class BackupStore implements AutoCloseable {
 
   /**
    * The backup that a restore uses.
+   *
    * @param complete the name of the newest complete backup
    * @param passedOver the name and missing content of each newer backup, newest first
    */
@@ -114,6 +115,7 @@ abstract class BackupStore implements AutoCloseable {
   /**
    * Deletes old backups. Scheduled, manual and incomplete backups are counted separately, so that
    * neither failures nor a caller with the {@code backup} role can displace good backups.
+   *
    * @param latest is retained even if the clock has gone back
    * @throws IOException if a backup cannot be deleted, after the others have been tried
    */

@@ -263,6 +263,7 @@ final class CertificateChecks {
 
   /**
    * Checks whether access to the server is protected.
+   *
    * @param exposed its addresses that other machines can reach
    */
   static Check security(boolean hasCa, boolean enforced, List<Address> exposed) {

@@ -35,6 +35,7 @@ final class DirectoryChecks {
 
   /**
    * The observed properties of a data directory.
+   *
    * @param owner the user whose server has used it; empty if none has
    * @param format the content of raft/VERSION; empty if there is none
    * @param foreign a file that belongs to another user than the owner

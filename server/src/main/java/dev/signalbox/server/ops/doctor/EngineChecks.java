@@ -1,22 +1,15 @@
 package dev.signalbox.server.ops.doctor;
 
-import dev.signalbox.server.worker.PodExtension;
-import dev.signalbox.server.extension.ApiExtension;
-import dev.signalbox.spi.Extensions;
-import dev.signalbox.server.platform.config.KubernetesConfig;
 import dev.signalbox.api.v1.Check;
-import dev.signalbox.server.platform.config.ArmadaKeys;
+import dev.signalbox.server.extension.ApiExtension;
 import dev.signalbox.server.platform.config.ServerConfig;
+import dev.signalbox.server.worker.PodExtension;
+import dev.signalbox.spi.Extensions;
 import dev.signalbox.wire.doctor.Checks;
-import dev.signalbox.wire.doctor.ConnectionProblem;
 import dev.signalbox.wire.doctor.Probes;
 import dev.signalbox.worker.engine.docker.DockerHost;
 import dev.signalbox.worker.engine.docker.DockerProbe;
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import java.io.IOException;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
 
@@ -28,8 +21,6 @@ final class EngineChecks {
   private static final String DOCKER_ADVICE =
       "Start the daemon, and give the server's user access to its socket. To run no containers"
           + " here, set docker.host to none.";
-
-
 
   private EngineChecks() {}
 
@@ -53,6 +44,7 @@ final class EngineChecks {
   /**
    * Starts a health check of the task supervisor process. Inspects it by pid, because a new
    * connection would make the supervisor drop the server's connection.
+   *
    * @param pid of the supervisor that the server is connected to; 0 while there is none
    */
   static void startSupervisor(Probes probes, ServerConfig config, LongSupplier pid) {
@@ -99,10 +91,4 @@ final class EngineChecks {
           "docker", "cannot use " + host + ": " + DirectoryChecks.reason(e), DOCKER_ADVICE);
     }
   }
-
-
-
-
-
-
 }

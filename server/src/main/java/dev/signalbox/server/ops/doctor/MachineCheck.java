@@ -135,6 +135,7 @@ public final class MachineCheck {
    * Starts the checks that must run as the data directory's owner. They load drivers and run
    * credential programs that this user may control, so root must not run them. Root's access would
    * also differ from the user's.
+   *
    * @return a notice if the checks were skipped
    */
   private Optional<Check> startAsOwner() throws IOException {

@@ -133,6 +133,7 @@ final class PolicyChecks {
 
   /**
    * Checks a machine whose server or worker need not be running.
+   *
    * @param joinsSecured whether it is a new worker of a cluster that is likely to have policies
    */
   static List<Check> ofMachine(Path dataDir, boolean joinsSecured) throws IOException {

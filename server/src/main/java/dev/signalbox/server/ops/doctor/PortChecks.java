@@ -32,6 +32,7 @@ final class PortChecks {
 
   /**
    * Checks that the address can be bound.
+   *
    * @param holder the pid that has locked the data directory, and may be using the port
    * @param severity the status to report if the port cannot be used
    */

@@ -1,8 +1,8 @@
 package dev.signalbox.server.platform.bucket;
 
-import dev.signalbox.spi.Extensions;
 import dev.signalbox.server.platform.config.BucketUrl;
 import dev.signalbox.server.platform.config.S3Config;
+import dev.signalbox.spi.Extensions;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -32,6 +32,7 @@ public interface Bucket extends AutoCloseable {
   /**
    * Creates or replaces an object of up to 625 GiB, with one upload part in memory at a time.
    * Nothing is stored if {@code content} throws.
+   *
    * @param bytesMax an upper bound on the size; a lower value allows smaller parts
    * @return the object's size
    */

@@ -6,6 +6,7 @@ import java.util.stream.IntStream;
 
 /**
  * A server's listen address.
+ *
  * @param host a name or an address; IPv6 without its brackets
  * @param port 0 lets the system choose
  * @param orNext whether to try the following ports if this one is in use
@@ -21,6 +22,7 @@ public record Address(String host, int port, boolean orNext) {
   /**
    * Parses {@code host:port} or {@code [IPv6]:port}. A trailing plus also allows the following
    * ports.
+   *
    * @throws IllegalArgumentException if the text is invalid; the message says what is expected
    */
   public static Address parse(String text) {

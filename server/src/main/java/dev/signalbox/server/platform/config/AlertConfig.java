@@ -16,6 +16,7 @@ import java.util.function.Function;
 
 /**
  * The configuration of an alert channel: see docs/guides/alerts.md.
+ *
  * @param channel which alerts are sent
  * @param kind the receiver's message format
  * @param url the receiver's URL, or a reference to it: {@code env:NAME} or {@code file:/PATH}
@@ -104,6 +105,7 @@ public record AlertConfig(
 
   /**
    * Parses a receiver's URL.
+   *
    * @throws IllegalArgumentException if it is invalid
    */
   public static URI receiver(String text, Kind kind) {

@@ -5,6 +5,7 @@ import java.util.Optional;
 
 /**
  * The bucket that archives the output and artifacts of finished runs.
+ *
  * @param url empty if archiving is off
  * @param after the delay between a run's end and its archiving
  */

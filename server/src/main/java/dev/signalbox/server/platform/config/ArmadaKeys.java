@@ -9,6 +9,7 @@ import java.util.function.Function;
 
 /**
  * The Armada settings: see docs/guides/armada.md.
+ *
  * @param target the address of Armada's gRPC API
  * @param tls whether to connect with TLS
  * @param ca a file of certificates to trust instead of the JDK's

@@ -14,8 +14,9 @@ public record BucketUrl(String bucket, String path) {
 
   /**
    * Parses a URL.
+   *
    * @throws IllegalArgumentException if it is invalid; the caller prefixes the message with the
-   * text
+   *     text
    */
   public static BucketUrl parse(String text) {
     Matcher parts = FORM.matcher(text.endsWith("/") ? text.substring(0, text.length() - 1) : text);

@@ -9,6 +9,7 @@ public record ByteCount(long value) {
 
   /**
    * Parses a size such as {@code 64MiB}.
+   *
    * @throws IllegalArgumentException if the text is invalid; the message says what is expected
    */
   public static ByteCount parse(String text) {

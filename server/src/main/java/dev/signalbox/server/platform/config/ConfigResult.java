@@ -11,6 +11,7 @@ public sealed interface ConfigResult {
 
   /**
    * A valid configuration.
+   *
    * @param local whether the server was started with {@code --local}, and so exits when idle
    */
   record Loaded(ServerConfig config, boolean local) implements ConfigResult {

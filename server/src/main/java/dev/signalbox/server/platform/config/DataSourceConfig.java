@@ -9,6 +9,7 @@ import java.util.Optional;
 
 /**
  * A named data source for SQL programs.
+ *
  * @param url the URL, without a password
  * @param user empty if the URL contains it, or none is needed
  * @param password a reference: {@code env:NAME} or {@code file:/PATH}; empty for none

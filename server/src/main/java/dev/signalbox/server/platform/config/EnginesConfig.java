@@ -10,6 +10,7 @@ import java.util.TreeMap;
 
 /**
  * The default engines for tasks that name none, and the Argo settings.
+ *
  * @param argo empty if this server creates no Argo workflows
  */
 public record EnginesConfig(DefaultEngines defaults, Optional<ArgoConfig> argo) {

@@ -4,6 +4,7 @@ import java.util.List;
 
 /**
  * The e-mail settings of an alert channel.
+ *
  * @param user the login name; empty if the mail server needs none
  * @param password a reference: {@code env:NAME} or {@code file:/PATH}
  */

@@ -2,8 +2,9 @@ package dev.signalbox.server.platform.config;
 
 /**
  * The OpenLineage settings: see docs/guides/openlineage.md.
+ *
  * @param url the endpoint, an {@code env:} or {@code file:} reference to it, {@code none} or {@code
- * off}
+ *     off}
  * @param apiKey such a reference to a bearer token; may be empty
  */
 public record OpenLineageConfig(String url, String apiKey, String namespace) {

@@ -12,6 +12,7 @@ public final class PasswordReference {
 
   /**
    * Reads the password.
+   *
    * @param environment returns a variable's value, or null if it is not set
    * @throws IOException if the variable or file is missing; the message is for users
    */

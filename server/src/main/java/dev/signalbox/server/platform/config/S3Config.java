@@ -12,6 +12,7 @@ import java.util.function.Function;
 /**
  * The settings for an S3-compatible service: see docs/operations/object-storage.md. Credentials are
  * references: {@code env:NAME} or {@code file:/PATH}.
+ *
  * @param sessionToken empty for permanent credentials
  * @param caFile the certificates to trust instead of the JVM's
  * @param pathStyle whether the bucket is in the path of requests instead of the host name

@@ -27,6 +27,7 @@ import java.util.function.Function;
 /**
  * A server's configuration; docs/reference/configuration.md describes each key. It holds no
  * secrets, so it may be logged.
+ *
  * @param retention how long finished runs and their output are kept
  * @param outputMax how much output an attempt may write
  * @param queues concurrency by queue name; always includes "default"
@@ -94,10 +95,11 @@ public record ServerConfig(
 
   /**
    * A server's cluster settings.
+   *
    * @param join gRPC addresses of members; a new server joins their cluster instead of founding one
    * @param advertise where other members reach this one; if empty, the listen address
    * @param lease how long a worker may run tasks without reaching the leader, and so the delay
-   * before they restart elsewhere
+   *     before they restart elsewhere
    * @param compareEvery the number of log entries between comparisons of the members' states
    */
   public record ClusterConfig(
@@ -109,6 +111,7 @@ public record ServerConfig(
 
   /**
    * Limits on the size of the state.
+   *
    * @param liveRuns the maximum number of QUEUED and RUNNING runs
    * @param jobs the maximum number of registered jobs
    */
@@ -147,9 +150,10 @@ public record ServerConfig(
 
   /**
    * The resource limits of a SQL program.
+   *
    * @param memory the memory limit of its database engine
    * @param outputMax replaces {@code output.max}, because large query results must not be truncated
-   * like logs
+   *     like logs
    * @param extensions the only source of DuckDB extensions; if empty, DuckDB downloads them
    */
   public record SqlConfig(ByteCount memory, ByteCount outputMax, Optional<Path> extensions) {}

@@ -29,6 +29,7 @@ final class Settings {
 
   /**
    * One setting as the user wrote it.
+   *
    * @param values a single value, the items of a list, or nothing for an empty section
    * @param where file:line:column, or the command-line option
    */

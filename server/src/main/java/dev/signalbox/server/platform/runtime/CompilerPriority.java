@@ -40,6 +40,7 @@ public final class CompilerPriority {
 
   /**
    * Lowers the compiler threads' priority on Linux, and does nothing elsewhere.
+   *
    * @return the number of threads whose priority was lowered
    * @throws IOException if the threads cannot be listed
    */

@@ -11,7 +11,7 @@ public final class SecureUrls {
 
   private static final int PORT_MAX = 65_535;
 
-private SecureUrls() {}
+  private SecureUrls() {}
 
   /** Whether the URL passes {@link #isSecure} and has no query or fragment. */
   public static boolean isSecureBase(String text) {
@@ -42,5 +42,4 @@ private SecureUrls() {}
       return Optional.empty();
     }
   }
-
 }

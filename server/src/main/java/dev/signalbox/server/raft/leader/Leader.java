@@ -92,8 +92,9 @@ public final class Leader {
 
   /**
    * Creates the leader for one Raft term.
+   *
    * @param lost receives each command whose proposal failed or has an unknown outcome; it must take
-   * the replica's lock and call {@link #lost}
+   *     the replica's lock and call {@link #lost}
    */
   public Leader(
       State state,
@@ -132,7 +133,8 @@ public final class Leader {
     switch (command) {
       case ClusterCommand.PassTime passed -> {
         timePasses = false;
-        madeNoProgress = decision instanceof Decision.Accepted accepted && accepted.events().isEmpty();
+        madeNoProgress =
+            decision instanceof Decision.Accepted accepted && accepted.events().isEmpty();
       }
       case ClusterCommand.SetClock set -> settingClock = false;
       case QueueCommand.SetLease set -> settingLease = false;
@@ -364,8 +366,9 @@ public final class Leader {
 
   /**
    * Renews a worker's lease.
+   *
    * @return false if the worker is not registered yet, or its loss is being recorded; it retries
-   * shortly
+   *     shortly
    */
   public boolean renew(QueueCommand.RegisterWorker worker, boolean takesNew) {
     if (losing.contains(worker.worker())) {

@@ -31,6 +31,7 @@ public final class LeaderClock {
   /**
    * Resumes from the last log entry. Only the first call in a process reads the wall clock, to
    * measure the downtime, capped at one hour.
+   *
    * @param lastMs the time of the last entry, or 0 if there is none
    * @param aheadMs how far the wall clock was ahead at that entry
    */

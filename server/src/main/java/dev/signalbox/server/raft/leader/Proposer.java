@@ -41,9 +41,10 @@ public final class Proposer {
 
   /**
    * Limits on pending work.
+   *
    * @param entriesInFlight the maximum number of log entries in flight
    * @param queuedBytesMax the size of queued client commands beyond which they are rejected as
-   * OVERLOADED
+   *     OVERLOADED
    */
   public record Limits(int entriesInFlight, long queuedBytesMax) {}
 
@@ -59,8 +60,9 @@ public final class Proposer {
 
   /**
    * Creates a proposer for the log.
+   *
    * @param closing supplies a command to append to each log entry, which the leader uses to assign
-   * tasks; must not block or propose
+   *     tasks; must not block or propose
    */
   public Proposer(Log log, LeaderClock clock, Limits limits, Supplier<Optional<Command>> closing) {
     this.log = log;

@@ -9,6 +9,7 @@ import java.util.TreeMap;
 
 /**
  * The settings of the replica and of the leader.
+ *
  * @param worker this server's own worker
  * @param limits the limits on the size of the state
  * @param lease how long a worker may run tasks without reaching the leader
@@ -23,6 +24,7 @@ public record ReplicaSettings(
     DefaultEngines engines) {
   /**
    * Limits on the size of the state.
+   *
    * @param liveRuns the maximum number of queued or running runs
    * @param jobs the maximum number of registered jobs
    * @param bytes the memory limit for live runs, and separately for registered jobs

@@ -35,7 +35,9 @@ final class WorkerLeases {
    */
   private final Map<WorkerId, Long> readyUntilNs = new HashMap<>();
 
-  /** @param known the registered workers, whose leases the previous leader may have just renewed */
+  /**
+   * @param known the registered workers, whose leases the previous leader may have just renewed
+   */
   WorkerLeases(long leaseNs, Collection<WorkerId> known, long nowNs) {
     this.leaseNs = leaseNs;
     known.forEach(worker -> renewedNs.put(worker, nowNs));
@@ -43,6 +45,7 @@ final class WorkerLeases {
 
   /**
    * Renews a worker's lease.
+   *
    * @param takesNew whether the worker accepts new attempts
    */
   void renew(WorkerId worker, boolean takesNew, long nowNs) {

@@ -12,8 +12,9 @@ public interface Applier {
   /**
    * Discards all state, and starts from a snapshot or empty. Called first, and again when the log
    * is reopened (after a full disk) or another member sends a snapshot.
+   *
    * @param snapshotDir the verified files of a {@link SnapshotWriter}, or null for an empty state.
-   * It may be deleted after the call: link or copy files that are needed longer.
+   *     It may be deleted after the call: link or copy files that are needed longer.
    * @param index the index of the snapshot's last entry, or 0
    * @throws IOException if the snapshot can't be read; the log then tries the previous one
    */

@@ -41,6 +41,7 @@ public final class DiskGate {
 
   /**
    * The two thresholds, in free bytes. On a small disk they shrink to 10 % and 2 % of its size.
+   *
    * @param clientFreeMin below this, client entries are rejected
    * @param hardFreeMin below this, nothing is appended
    */
@@ -65,6 +66,7 @@ public final class DiskGate {
 
   /**
    * Creates a gate for the directory's file system.
+   *
    * @param reserve bytes that the log may preallocate in addition to an entry
    */
   public DiskGate(Path dir, SpaceProbe probe, Limits limits, long reserve, LongSupplier nanoClock)
@@ -80,6 +82,7 @@ public final class DiskGate {
 
   /**
    * Whether a write would leave at least {@code hardFreeMin} bytes free.
+   *
    * @param bytes the size of this write and all writes in flight
    */
   public boolean fits(long bytes) {

@@ -14,6 +14,7 @@ public interface Group {
 
   /**
    * A server in the Raft group.
+   *
    * @param id stored in its data directory; never changes
    * @param address the host:port that other servers connect to
    */
@@ -21,6 +22,7 @@ public interface Group {
 
   /**
    * The group's membership.
+   *
    * @param voters an entry is committed when a quorum of them has it
    * @param learners replicate the log, but do not vote
    */
@@ -78,6 +80,7 @@ public interface Group {
 
   /**
    * A member's replication progress.
+   *
    * @param index its last log entry
    * @param silentMs the time since its last response
    */

@@ -70,6 +70,7 @@ public final class LeadershipChecks {
 
   /**
    * Starts a leadership check. The caller must ensure that each follower is sent a request.
+   *
    * @param currentTerm this member's term; the check fails unless it is the leader in that term
    */
   public CompletionStage<Void> start(long currentTerm, long commitIndex) {

@@ -23,12 +23,14 @@ public interface Log extends AutoCloseable {
 
   /**
    * Appends one entry. The log keeps the array, so the caller must not change it.
+   *
    * <p>The stage completes once the entry is durable, committed and applied on this server, or
    * fails with a {@link LogException}. It completes on a log thread, which dependents must not
    * block.
+   *
    * @param entry at most {@link #ENTRY_BYTES_MAX} bytes
    * @param local passed to {@link Applier#apply} on this server if this append caused that call
-   * (never after a restart)
+   *     (never after a restart)
    */
   CompletionStage<Void> append(byte[] entry, Origin origin, @Nullable Object local);
 

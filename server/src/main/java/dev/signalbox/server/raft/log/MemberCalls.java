@@ -13,6 +13,7 @@ public interface MemberCalls {
 
   /**
    * Calls another member and waits for its response.
+   *
    * @param address the member's host:port
    * @param request passed to that member's {@link Group#receive}
    * @throws IOException if no response arrives within the timeout

@@ -77,6 +77,7 @@ public final class AttachedWorker {
    * Extends the worker's lease to start and run attempts. The state must be at least as new as the
    * leader's was when it granted the lease, so that no attempt assigned here can have moved to
    * another worker.
+   *
    * @param untilNs a time of {@code ServerClocks.leaseNanos}
    */
   void mayWork(long untilNs, State state) {

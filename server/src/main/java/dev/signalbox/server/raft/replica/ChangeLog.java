@@ -16,6 +16,7 @@ public final class ChangeLog {
 
   /**
    * The changes after an index, oldest first.
+   *
    * @param index the last entry applied here; may be lower than the requested index
    * @param complete false if some changes were discarded, in which case the list is empty
    */

@@ -80,7 +80,8 @@ public final class CommandRouter implements Proposals {
   public List<CompletionStage<Decision>> submitAll(List<Submission> submissions) {
     Optional<LogException> rejected = exceededLimit(submissions);
     if (rejected.isPresent()) {
-      return Collections.nCopies(submissions.size(), CompletableFuture.failedFuture(rejected.get()));
+      return Collections.nCopies(
+          submissions.size(), CompletableFuture.failedFuture(rejected.get()));
     }
     List<Command> commands = submissions.stream().<Command>map(RunCommand.SubmitRun::new).toList();
     return route(commands, Origin.CLIENT).stream().map(CommandRouter::forClient).toList();

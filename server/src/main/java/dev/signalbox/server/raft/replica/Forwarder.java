@@ -34,7 +34,9 @@ public final class Forwarder {
     List<CompletableFuture<Decision>> send(List<Command> commands, Origin origin);
   }
 
-  /** @param uncertain whether an earlier send of the command may have taken effect */
+  /**
+   * @param uncertain whether an earlier send of the command may have taken effect
+   */
   private record Pending(Command command, CompletableFuture<Decision> outcome, boolean uncertain) {}
 
   private final long sender;
@@ -46,8 +48,9 @@ public final class Forwarder {
 
   /**
    * Creates a forwarder.
+   *
    * @param sender a random id for this process, which the state machine uses with a sequence number
-   * to detect resent commands
+   *     to detect resent commands
    */
   public Forwarder(long sender, Supplier<FeatureLevel> level, Transport transport, Timers timers) {
     this.sender = sender;

@@ -32,6 +32,7 @@ public final class LeaseGrants {
 
   /**
    * Renews a worker's lease. Completes on a log thread, which dependents must not block.
+   *
    * @param takesNew whether the worker has disk space for new tasks
    * @return the lease's duration, counted from before the request; zero if none can be granted now
    */

@@ -5,9 +5,10 @@ import java.util.function.Consumer;
 
 /**
  * How a server replays its log at start-up.
+ *
  * @param first the feature level at which the log starts
  * @param contradiction called if a replayed run differs from the stored history; throws to stop the
- * replay
+ *     replay
  */
 public record Replay(FeatureLevel first, Consumer<String> contradiction) {
   public static final Replay DEFAULT =

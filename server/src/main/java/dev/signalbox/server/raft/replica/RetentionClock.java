@@ -8,6 +8,7 @@ import java.util.function.LongSupplier;
 /**
  * The clock for deleting old runs. Deletion is irreversible, so the wall clock is distrusted after
  * a jump of more than a day. Not thread-safe.
+ *
  * <p>A jump across a restart may be downtime, and pauses deletion for an hour. A jump while the
  * server runs makes end times unreliable, and pauses it for the whole retention period. The time
  * before a first forward jump is still used, so that a server that runs for only minutes a week
@@ -27,6 +28,7 @@ public final class RetentionClock {
 
   /**
    * The clock state that is saved across restarts.
+   *
    * @param doubtedUntilMs the wall time until which the wall clock is distrusted
    * @param lastMs the last wall clock reading
    */

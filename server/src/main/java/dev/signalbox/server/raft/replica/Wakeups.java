@@ -77,6 +77,7 @@ public final class Wakeups {
 
     /**
      * Waits for a change since the last call, or since {@link Wakeups#listen}.
+     *
      * @return false after the timeout, or if the server is stopping
      */
     public boolean await(Duration max) throws InterruptedException {

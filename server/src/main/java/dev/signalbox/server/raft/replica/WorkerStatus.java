@@ -7,6 +7,7 @@ import java.util.OptionalLong;
 
 /**
  * The status of a worker.
+ *
  * @param running the number of its attempts
  * @param attempts the first of those attempts
  * @param silentNs the time since its last contact with the leader; empty on a follower

@@ -7,6 +7,7 @@ import java.util.Set;
 
 /**
  * Selects the runs that meet all of these conditions.
+ *
  * @param states empty for any
  * @param causes what started the run; empty for any
  * @param queue the queue's full name; empty for any

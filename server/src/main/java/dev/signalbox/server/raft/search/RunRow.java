@@ -5,6 +5,7 @@ import dev.signalbox.core.run.Run;
 
 /**
  * The fields of a run that filters and statistics use.
+ *
  * @param name the job's full name
  * @param startedMs 0 if it has not started
  * @param endedMs 0 if it is live

@@ -141,6 +141,7 @@ public final class AuditLog implements AutoCloseable {
   /**
    * Writes the queued audit entries to disk, and returns false if that fails, which the writer
    * logs.
+   *
    * @param withRepeats whether to also write the counts of repeated calls that are not yet due
    */
   private boolean flush(boolean withRepeats) {

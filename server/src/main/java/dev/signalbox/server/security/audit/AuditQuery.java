@@ -14,6 +14,7 @@ import java.util.OptionalLong;
 /**
  * One page of an audit log search. Entries with equal timestamps stay on one page, so a timestamp
  * is a cursor that is valid on every server.
+ *
  * @param after the last timestamp of the previous page, in microseconds
  */
 record AuditQuery(ListAuditRequest filter, OptionalLong after, int size) {

@@ -21,6 +21,7 @@ import org.sqlite.SQLiteConfig;
 
 /**
  * Stores all servers' audit entries in one SQLite file. Thread-safe; every method may block.
+ *
  * <p>An entry's id is its origin (the server process that wrote it) and a sequence number. Ids are
  * thus never reused, even if a data directory is copied or rolled back. The row id combines a local
  * number for the origin with the sequence number, so copying needs no extra index.

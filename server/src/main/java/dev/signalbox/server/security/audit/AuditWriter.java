@@ -72,6 +72,7 @@ final class AuditWriter {
 
   /**
    * Queues entries without blocking, or drops them if the queue is full.
+   *
    * @param entries evaluated by the thread that flushes
    * @param retainedBytes the memory that the supplier retains until then
    */

@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Builds audit entries from a call's declaration, request and response, with no RPC-specific code.
+ *
  * @param namespaceOfRun looks up a run's namespace by its id; may read the disk
  */
 record CallEntries(Function<String, Optional<String>> namespaceOfRun) {

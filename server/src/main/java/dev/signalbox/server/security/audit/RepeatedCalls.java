@@ -27,7 +27,7 @@ final class RepeatedCalls {
 
   /**
    * @param mergesExcess whether, once too many distinct calls are tracked, further calls are only
-   * counted instead of recorded individually
+   *     counted instead of recorded individually
    */
   RepeatedCalls(long nowNs, boolean mergesExcess) {
     this.mergesExcess = mergesExcess;
@@ -79,6 +79,7 @@ final class RepeatedCalls {
 
   /**
    * Returns and resets the repeat counts once the time window has ended.
+   *
    * @param early whether to do so even before it has ended
    */
   synchronized List<AuditEntry> take(long nowNs, boolean early) {

@@ -37,8 +37,9 @@ public final class JoinCalls {
 
   /**
    * Creates the handlers.
+   *
    * @param admitted called for each new server before it starts replicating, to store the secret
-   * encryption keys for it in the replicated state
+   *     encryption keys for it in the replicated state
    */
   public JoinCalls(
       Cluster cluster,

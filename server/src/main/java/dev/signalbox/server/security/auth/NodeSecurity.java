@@ -39,6 +39,7 @@ public final class NodeSecurity {
 
   /**
    * A server's credentials once the cluster has a CA.
+   *
    * @param owner the token in its data directory
    */
   record Certified(

@@ -28,6 +28,7 @@ record TokenCheck(AuthStore store, NodeSecurity node) {
 
   /**
    * Verifies a token.
+   *
    * @return empty if this server must first catch up with the leader, but {@code mayBlock} is false
    */
   Optional<Caller> identify(String text, PeerConnection connection, boolean mayBlock) {

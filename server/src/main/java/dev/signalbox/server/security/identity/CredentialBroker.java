@@ -1,6 +1,5 @@
 package dev.signalbox.server.security.identity;
 
-import dev.signalbox.spi.Extensions;
 import dev.signalbox.api.v1.AuditEntry;
 import dev.signalbox.core.access.SecretLocation;
 import dev.signalbox.core.access.TaskSecrets;
@@ -27,6 +26,7 @@ import dev.signalbox.server.rpc.ServiceException;
 import dev.signalbox.server.security.identity.StoreClient.StoreException;
 import dev.signalbox.server.service.job.SubmissionRules;
 import dev.signalbox.server.service.secret.SecretStores;
+import dev.signalbox.spi.Extensions;
 import dev.signalbox.worker.output.Mask;
 import dev.signalbox.worker.session.Credentials;
 import java.io.IOException;
@@ -87,6 +87,7 @@ public final class CredentialBroker {
 
   /**
    * Returns an attempt's credentials. Blocks.
+   *
    * @param isCaller tests whether a worker is the caller
    */
   public Credentials.Result read(

@@ -1,6 +1,5 @@
 package dev.signalbox.server.security.identity;
 
-import dev.signalbox.server.platform.tls.SecureUrls;
 import com.google.protobuf.Duration;
 import dev.signalbox.api.v1.DiscoveryDocument;
 import dev.signalbox.api.v1.IdentityServiceGrpc;
@@ -10,6 +9,7 @@ import dev.signalbox.api.v1.SetIssuerRequest;
 import dev.signalbox.core.auth.IdentityIssuer;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.token.SecretSeal;
+import dev.signalbox.server.platform.tls.SecureUrls;
 import dev.signalbox.server.rpc.OperationTable;
 import dev.signalbox.server.rpc.ServiceException;
 import dev.signalbox.server.security.auth.AuthStore;

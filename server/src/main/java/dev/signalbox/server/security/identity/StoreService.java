@@ -1,6 +1,5 @@
 package dev.signalbox.server.security.identity;
 
-import dev.signalbox.server.platform.tls.SecureUrls;
 import dev.signalbox.api.v1.ListSecretStoresRequest;
 import dev.signalbox.api.v1.ListSecretStoresResponse;
 import dev.signalbox.api.v1.SecretStoreSettings;
@@ -10,6 +9,7 @@ import dev.signalbox.core.auth.SecretStore;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.Identity;
 import dev.signalbox.server.platform.tls.Pem;
+import dev.signalbox.server.platform.tls.SecureUrls;
 import dev.signalbox.server.rpc.OperationTable;
 import dev.signalbox.server.security.auth.AuthStore;
 import dev.signalbox.server.service.secret.SecretStores;

@@ -20,7 +20,9 @@ import java.text.ParseException;
 final class Envelopes {
   private Envelopes() {}
 
-  /** @param publicKey the receiving server's public key, in Base64 */
+  /**
+   * @param publicKey the receiving server's public key, in Base64
+   */
   static String seal(byte[] keys, String publicKey) {
     try {
       var envelope =

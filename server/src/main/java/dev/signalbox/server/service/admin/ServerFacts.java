@@ -4,6 +4,7 @@ import java.util.List;
 
 /**
  * The information that a server reports about itself.
+ *
  * @param version the program's version
  * @param node the server's name
  * @param cluster the cluster's id

@@ -7,6 +7,7 @@ import java.util.stream.Stream;
 
 /**
  * One alert message, in each format that receivers accept.
+ *
  * @param id unchanged when the message is resent
  * @param subject one line
  * @param texts the full human-readable text, then increasingly shorter versions

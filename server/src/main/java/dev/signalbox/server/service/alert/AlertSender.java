@@ -52,7 +52,9 @@ public final class AlertSender {
   private final AlertCounts counts = new AlertCounts();
   private volatile CompletableFuture<Boolean> configuring = CompletableFuture.completedFuture(true);
 
-  /** @param blocking runs each blocking task on its own thread */
+  /**
+   * @param blocking runs each blocking task on its own thread
+   */
   public AlertSender(Receivers receivers, Port replica, Executor blocking, LongSupplier nanos) {
     this.receivers = receivers;
     this.channels = receivers.channels();

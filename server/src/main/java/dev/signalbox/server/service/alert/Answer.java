@@ -5,6 +5,7 @@ import java.util.List;
 
 /**
  * The result of one attempt to send a message.
+ *
  * @param text the receiver's response, or the reason why there was none
  * @param retryAfter the delay that the receiver requested, or zero
  * @param pending the e-mail recipients that neither have the message nor were rejected permanently

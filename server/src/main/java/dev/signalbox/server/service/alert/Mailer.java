@@ -53,7 +53,9 @@ final class Mailer {
     session = Session.getInstance(properties);
   }
 
-  /** @param recipients the subset of the channel's recipients to send to now */
+  /**
+   * @param recipients the subset of the channel's recipients to send to now
+   */
   Answer send(AlertMessage alert, List<String> recipients) {
     Address[] to = {};
     try {

@@ -158,7 +158,8 @@ public final class Receivers {
   private static Answer failed(Exception cause, List<String> recipients) {
     String why =
         switch (cause) {
-          case HttpTimeoutException _ -> "no response within " + SEND_TIMEOUT.toSeconds() + " seconds";
+          case HttpTimeoutException _ ->
+              "no response within " + SEND_TIMEOUT.toSeconds() + " seconds";
           case ConnectException _ -> "cannot connect to the receiver";
           default ->
               Objects.requireNonNullElse(cause.getMessage(), cause.getClass().getSimpleName());

@@ -71,6 +71,7 @@ public final class Roles {
 
   /**
    * Requires the role for an object that a job refers to.
+   *
    * @param use the reference, such as "etl/load runs the job sales/report"
    */
   public static void require(Caller caller, Role role, String fullName, String use) {

@@ -12,6 +12,7 @@ import java.util.function.Function;
 
 /**
  * A client's reference to a run: an id, a token, or a job name for that job's latest run.
+ *
  * @param token the given token; for an id or a name, a token with only the run's id
  * @param byToken whether a token was given, which proves that the run once existed
  */
@@ -27,6 +28,7 @@ public record RunReference(Token token, boolean byToken) {
 
   /**
    * Parses a run id, token or job name, and rejects anything else.
+   *
    * @param latest finds the latest run of a job
    */
   static RunReference parse(

@@ -7,6 +7,7 @@ import java.util.function.Predicate;
 /**
  * Reads and sets whether a run is suspended. This is stored only in the run's Argo workflow, so
  * Argo's tools and ours cannot disagree.
+ *
  * @param suspended tests whether a run is suspended, from memory and without calling Argo
  */
 public record Suspensions(Setter setter, Predicate<RunId> suspended) {

@@ -20,6 +20,7 @@ import java.util.function.BiFunction;
 
 /**
  * Serves the assets (files submitted with the job) of a run.
+ *
  * @param runs finds a run with its assets; may read a disk
  */
 public record AssetService(BiFunction<Caller, String, Run> runs, BlobPermits permits) {

@@ -20,6 +20,7 @@ import java.security.MessageDigest;
  * Controls access to blobs (file archives stored by hash). Blobs have no namespace, so a caller
  * needs a permit: a signature over the blob and the caller, which any server can verify. A permit
  * comes with a run or job that has the blob, or from uploading it.
+ *
  * <p>An upload skips data that the cluster already has, so it does not prove possession. The server
  * therefore requests sample chunks through the upload protocol, and compares them with the stored
  * blob. The progress of this check is signed, and sent in the {@code server} field.

@@ -77,7 +77,6 @@ public record BackfillService(ReplicatedState replica, JobService jobs, RunHisto
     table.blocking(BackfillServiceGrpc.getControlMethod(), this::control);
   }
 
-
   public dev.signalbox.api.v1.Backfill begin(Caller caller, BackfillRequest request) {
     RegisteredJob job = jobs.registered(caller, Role.RUNNER, request.getJob());
     List<Tick> ticks = ticks(job, request);
@@ -349,7 +348,6 @@ public record BackfillService(ReplicatedState replica, JobService jobs, RunHisto
     OwnWrites.await(replica);
     return whole(caller, then.get());
   }
-
 
   public dev.signalbox.api.v1.Backfill get(Caller caller, GetBackfillRequest request) {
     return whole(caller, find(caller, request.getBackfill()));

@@ -51,6 +51,7 @@ public final class Documents {
 
   /**
    * Parses a document into a job that is safe to store in the log.
+   *
    * @throws ServiceException listing all problems and their positions
    */
   public static Good read(JobDocument document, Submitter from) {
@@ -94,6 +95,7 @@ public final class Documents {
 
   /**
    * Parses a document for registration, which lets other users read its text.
+   *
    * @throws ServiceException as {@link #read}; also if a data source's URL holds a password
    */
   static JobDefinition definition(JobDocument document, Submitter from) {

@@ -127,7 +127,9 @@ final class Downstream {
       ScheduleTimes.Found next = times.after(afterMs, AT_ONCE);
       for (Tick tick : next.ticks()) {
         Dependency dependency =
-            byDataset ? new Dependency(tick, true) : LevelRules.at(level).schedules().dependency(tick, schedule);
+            byDataset
+                ? new Dependency(tick, true)
+                : LevelRules.at(level).schedules().dependency(tick, schedule);
         while (!open.isEmpty() && dependency.isAfter(open.element())) {
           open.remove();
         }

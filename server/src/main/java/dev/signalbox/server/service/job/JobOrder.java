@@ -13,6 +13,7 @@ import java.util.function.Function;
 /**
  * A sort order of the job list. A page token is the sort key of the page's last job, so that adding
  * or deleting jobs does not shift later pages.
+ *
  * @param position gives a job's unique sort key
  */
 record JobOrder(Function<RegisteredJob, String> position, Comparator<String> direction) {

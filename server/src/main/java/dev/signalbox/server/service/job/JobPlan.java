@@ -72,6 +72,7 @@ final class JobPlan {
 
   /**
    * Plans the changes from the registered jobs to the documents.
+   *
    * @param request says whether to delete the namespace's jobs that no document defines
    * @param role the role that the caller needs in each document's namespace
    * @throws ServiceException if the documents are invalid
@@ -347,6 +348,7 @@ final class JobPlan {
 
   /**
    * The result of parsing a document.
+   *
    * @param job the job's name
    * @param changed null if the document is unchanged or invalid
    */
@@ -355,9 +357,12 @@ final class JobPlan {
 
   private void read(List<JobDocument> documents, Submitter from) {
     List<ServiceException> problems = new ArrayList<>();
-    for (int i = 0; i < documents.size() && problems.size() < PROBLEMS_SHOWN; i += PARSE_BATCH_SIZE) {
+    for (int i = 0;
+        i < documents.size() && problems.size() < PROBLEMS_SHOWN;
+        i += PARSE_BATCH_SIZE) {
       // Parse in parallel, because YAML parsing takes most of a large plan's time.
-      List<JobDocument> some = documents.subList(i, Math.min(documents.size(), i + PARSE_BATCH_SIZE));
+      List<JobDocument> some =
+          documents.subList(i, Math.min(documents.size(), i + PARSE_BATCH_SIZE));
       some.parallelStream().map(document -> reading(document, from)).toList().stream()
           .flatMap(reading -> take(reading).stream())
           .forEach(problems::add);

@@ -14,11 +14,13 @@ import java.util.function.Predicate;
 /**
  * Finds the registered jobs that new definitions replace by renaming them. A rename stays within
  * one namespace, so the caller's role for the new name also covers the old one.
+ *
  * @param defined the names of all jobs in the applied files
  */
 record JobReplacements(JobRegistry now, Set<String> defined) {
   /**
    * Treats a return to a former name, as after a rollback, as a rename of the current job.
+   *
    * @param covered whether the request may delete a job that its files do not define
    */
   JobDefinition withRevert(JobDefinition job, Predicate<RegisteredJob> covered) {
@@ -31,6 +33,7 @@ record JobReplacements(JobRegistry now, Set<String> defined) {
 
   /**
    * The registered job that this definition replaces by a rename.
+   *
    * @param isOwn false for a job that a git sync must not take from its owner
    */
   Optional<RegisteredJob> replaced(JobDefinition job, Predicate<RegisteredJob> isOwn) {

@@ -81,7 +81,6 @@ public record JobService(
     table.deferred(JobServiceGrpc.getDeleteMethod(), this::delete);
   }
 
-
   public ApplyJobsResponse plan(Caller caller, ApplyJobsRequest request) {
     JobPlan plan = planned(caller, Role.VIEWER, request);
     plan.rejectInvalidDependencies();
@@ -227,7 +226,6 @@ public record JobService(
         ? CompletableFuture.failedStage(ApiErrors.rejected(rejected))
         : CompletableFuture.completedStage(answer.get());
   }
-
 
   public dev.signalbox.api.v1.KeptJob get(Caller caller, GetJobRequest request) {
     RegisteredJob job = registered(caller, Role.VIEWER, request.getJob());

@@ -26,6 +26,7 @@ public record SubmissionRules(
     Pinning pinning) {
   /**
    * Expands each SQL task with a {@code TO RUN} statement into SQL and container tasks.
+   *
    * @throws ServiceException SB-SPEC-400 if a task cannot be expanded
    */
   public JobSpec withChains(JobSpec job, SharedValues values) {

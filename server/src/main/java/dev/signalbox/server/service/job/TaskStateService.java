@@ -183,7 +183,8 @@ public record TaskStateService(ReplicatedState replica, Proposals proposals) {
               declared(nested.name(), loop ? rest.substring(rest.indexOf('.') + 1) : rest, keyed));
         }
       } else if (task.fanOut().items().contains(rest)
-          || // If the loop's items are known only at run time, accept any suffix as an item, except a number, which is more likely a loop index.
+          || // If the loop's items are known only at run time, accept any suffix as an item, except
+          // a number, which is more likely a loop index.
           (!task.fanOut().over().isEmpty()
               && !rest.matches("[0-9]+")
               && Bounds.bytes(rest) <= Bounds.VALUE_BYTES_MAX)) {

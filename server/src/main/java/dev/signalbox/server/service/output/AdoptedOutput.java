@@ -25,6 +25,7 @@ import java.util.TreeMap;
  * Presents attempts that share a pod as one attempt. An attempt that adopts a pod repeats its
  * output from the start, so the part already delivered is skipped. The fetch token holds those
  * counts, because the first attempt's output may be lost with its server.
+ *
  * <p>The switch of attempts is hidden too. Clients discard their output when they see a higher
  * attempt number, and earlier CLI releases then skip rows themselves.
  */
@@ -167,6 +168,7 @@ final class AdoptedOutput {
   /**
    * Skips the part of a frame (a record of the output file) that the client already received from
    * an earlier attempt in the same pod. Call once per frame.
+   *
    * @return the number of the frame's responses to skip; {@link Integer#MAX_VALUE} for all
    */
   int skip(int task, Frame frame) {

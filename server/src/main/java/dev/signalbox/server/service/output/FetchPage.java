@@ -23,6 +23,7 @@ import java.util.TreeMap;
 
 /**
  * Fills one page of a fetch with a run's state changes and output after a cursor.
+ *
  * <p>Changes are sent in order. An attempt is open from ASSIGNED until its end, and its output is
  * sent as it arrives. Its end is sent only after all of its output. The run must be read before the
  * output, so that every attempt that it shows as ended has complete output.
@@ -55,6 +56,7 @@ final class FetchPage {
 
   /**
    * The limits and options of a page.
+   *
    * @param bytesMax the total size of the responses; only the first may exceed it
    * @param sizing measures each response
    * @param rule may end the page earlier
@@ -71,6 +73,7 @@ final class FetchPage {
 
   /**
    * A filled page.
+   *
    * @param cursor the position after the responses
    * @param end whether this is the last page
    * @param longRowBytes the size of the oversized row that ended the page; 0 if there is none
@@ -82,7 +85,8 @@ final class FetchPage {
    *
    * @param merged whether attempts that share a pod appear as one
    */
-  static Filled fill(Run run, Cursor cursor, OutputSource output, PageOptions room, boolean merged) {
+  static Filled fill(
+      Run run, Cursor cursor, OutputSource output, PageOptions room, boolean merged) {
     if (cursor.changes() > run.changes().size()) {
       // The token came from a server that is ahead. Return nothing until this one catches up.
       return new Filled(List.of(), cursor, false, 0);
@@ -110,7 +114,6 @@ final class FetchPage {
     return new Filled(
         responses, new Cursor(changes, turn, positions, adopted.delivered()), end, longRowBytes);
   }
-
 
   /**
    * Finds the attempts that were live at the cursor. Derives their count from the currently live
@@ -214,7 +217,6 @@ final class FetchPage {
   private static boolean terminal(Change change) {
     return change.ofAttempt() && AttemptState.values()[change.state()].terminal();
   }
-
 
   /** Reads a finished output to its end. Returns false if the page fills up first. */
   private boolean drained(Reading reading) {

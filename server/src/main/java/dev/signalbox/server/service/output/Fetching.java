@@ -8,7 +8,6 @@ import dev.signalbox.core.compat.RuleWarnings;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.token.Token;
 import dev.signalbox.core.token.TokenCodec;
-import dev.signalbox.server.raft.replica.ReadBarrier;
 import dev.signalbox.server.raft.replica.ReplicatedState;
 import dev.signalbox.server.rpc.ApiErrors;
 import dev.signalbox.server.rpc.Presence;
@@ -117,12 +116,16 @@ public final class Fetching {
 
   /**
    * How the pages of one call are filled.
+   *
    * @param room returns the page's limits, given the size allowed for an oversized row
    * @param longRowDeadlineNs until when such a row waits for memory; after that the page is empty,
-   * and the client asks again
+   *     and the client asks again
    */
   private record Filling(
-      IntFunction<FetchPage.PageOptions> room, CpuPermits turn, Presence client, long longRowDeadlineNs) {}
+      IntFunction<FetchPage.PageOptions> room,
+      CpuPermits turn,
+      Presence client,
+      long longRowDeadlineNs) {}
 
   private FetchPage.Filled fill(Run run, Token token, Filling how) throws InterruptedException {
     FetchPage.Filled page = how.turn().take(() -> fill(run, token, how.room().apply(0)));

@@ -25,6 +25,7 @@ final class LongRows {
 
   /**
    * Waits to reserve memory for a row. The memory is released once the response is sent.
+   *
    * @param deadlineNs a time of {@link System#nanoTime}
    * @return false if the deadline passed or the client disconnected first
    */

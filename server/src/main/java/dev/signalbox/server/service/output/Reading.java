@@ -66,6 +66,7 @@ public final class Reading implements AutoCloseable {
   /**
    * Passes new responses to the rule, rows one by one, until it rejects one. May read a disk, or
    * wait for this server to catch up.
+   *
    * @return true if there will be no more responses
    */
   public boolean read(PageRule taker) {

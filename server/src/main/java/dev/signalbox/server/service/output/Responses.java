@@ -22,6 +22,7 @@ import java.util.List;
  * Converts frames (the records of an output file) to API responses: one for each line, column
  * header, row, statement end and notice. The result depends only on the frame, so a reader's
  * position is the frame's offset and the number of its responses already sent.
+ *
  * <p>Bytes after a log frame's last line feed are a partial line, which continues in the stream's
  * next frame. If the attempt ends first, the line is unterminated.
  */
@@ -33,6 +34,7 @@ public final class Responses {
 
   /**
    * A range of a frame's responses.
+   *
    * @param next the index of the first response after this range
    * @param end whether the frame has no more responses
    * @param bytes their approximate size in a page
@@ -45,6 +47,7 @@ public final class Responses {
 
   /**
    * Returns a range of the frame's responses.
+   *
    * @param from the number of responses already sent
    * @param bytesMax the size limit, which only the first response may exceed
    * @param form applies only if none of the frame's rows has been sent

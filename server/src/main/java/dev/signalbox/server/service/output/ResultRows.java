@@ -80,6 +80,7 @@ public final class ResultRows {
 
   /**
    * Reads a page.
+   *
    * @param skip how many rows at the current offset were on earlier pages
    */
   public RowWindow page(int skip, int rowsMax) throws IOException, InterruptedException {

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A fetched page for a client that wants only rows.
+ *
  * @param status the run's status as the reader sees it
  * @param token for the next page
  * @param end whether this is the last page
@@ -33,6 +34,7 @@ public record RowPage(
 
   /**
    * Rows of one result.
+   *
    * @param task the task that produced the result
    * @param database the kind of database, e.g. {@code duckdb}; empty if unknown
    * @param head the column header, even if the result began on an earlier page

@@ -56,6 +56,7 @@ final class RunWatch implements AutoCloseable {
   /**
    * Waits for a change. Returns early enough for the next read to renew the run's fetch lease,
    * which shows that a client is attached.
+   *
    * @throws ServiceException if too many readers are waiting
    */
   void await(Duration timeout) throws InterruptedException {

@@ -86,11 +86,7 @@ public record ApprovalService(RunFinder runs, Proposals proposals) {
     Outcome outcome =
         answer.approved()
             ? ApprovalOutcomes.approved(
-                approval.form(),
-                answer.inputs(),
-                answer.by(),
-                answer.reason(),
-                ValueRules.CURRENT)
+                approval.form(), answer.inputs(), answer.by(), answer.reason(), ValueRules.CURRENT)
             : ApprovalOutcomes.rejected(answer.by(), answer.reason());
     return run.task(task)
         .last()

@@ -111,6 +111,7 @@ final class Retries {
 
   /**
    * Builds the submission for the retry.
+   *
    * @throws ServiceException SB-SPEC-400 if the request is invalid
    */
   Submission submission(SubmissionRules rules) {
@@ -123,7 +124,8 @@ final class Retries {
             ? jobs.withCommit(plain)
             : RunMetadata.withCommit(plain, RunMetadata.of(before).commit());
     return runs.replica().levels().latest().has(Feature.DATASETS)
-        ? RunMetadata.repeating(before, retry, LevelRules.at(runs.replica().levels().latest()).common())
+        ? RunMetadata.repeating(
+            before, retry, LevelRules.at(runs.replica().levels().latest()).common())
         : retry;
   }
 

@@ -61,6 +61,7 @@ record RunWindows(
 
   /**
    * Adds the time window parameters for the scheduled time in the {@code tick} parameter.
+   *
    * @throws ServiceException SB-SPEC-400 if that is not a time, and no window is given either
    */
   static Map<String, String> ofNamedTick(Map<String, String> given, Schedule schedule) {

@@ -43,6 +43,7 @@ final class SpecConversion {
 
   /**
    * Converts a request that contains a spec or a document.
+   *
    * @throws ServiceException SB-SPEC-400 if the request is invalid
    */
   static Submission submission(RunRequest request, Submitter from, RunWindows windows) {
@@ -54,6 +55,7 @@ final class SpecConversion {
 
   /**
    * Converts a request to run a registered job.
+   *
    * @throws ServiceException SB-SPEC-400 if the request is invalid
    */
   static Submission submission(
@@ -70,6 +72,7 @@ final class SpecConversion {
 
   /**
    * Converts a retry request, after {@link Retries} has found its job.
+   *
    * @throws ServiceException SB-SPEC-400 if the request is invalid
    */
   static Submission retry(

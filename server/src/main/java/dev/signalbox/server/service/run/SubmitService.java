@@ -235,8 +235,9 @@ public final class SubmitService {
   /**
    * Checks that the caller may run the submission, with the request's overrides applied, and
    * records the caller in it.
+   *
    * @param approvedQueue a queue that the job's author was already authorized to use. If it is not
-   * empty, the role check on the job's pools is skipped too.
+   *     empty, the role check on the job's pools is skipped too.
    */
   private Submission authorized(Caller caller, Submission submission, String approvedQueue) {
     JobSpec job = submission.spec();

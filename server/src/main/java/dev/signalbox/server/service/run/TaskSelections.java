@@ -63,6 +63,7 @@ record TaskSelections(ReplicatedState replica, Caller caller, Role role) {
 
   /**
    * Plans a run with the results of earlier runs.
+   *
    * @param owner the run or job to name in errors
    */
   PlannedRetry plan(Submission next, RetryFamily family, Selection selection, String owner) {
@@ -77,7 +78,9 @@ record TaskSelections(ReplicatedState replica, Caller caller, Role role) {
 
   RunContext context() {
     return new RunContext(
-        replica.jobs(), replica.state().values()::variable, LevelRules.at(replica.levels().latest()).common());
+        replica.jobs(),
+        replica.state().values()::variable,
+        LevelRules.at(replica.levels().latest()).common());
   }
 
   private Submission dated(Submission next) {

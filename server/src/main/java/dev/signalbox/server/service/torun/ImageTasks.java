@@ -26,6 +26,7 @@ import java.util.stream.Collectors;
 
 /**
  * Builds the container tasks for a SQL task's {@code TO RUN} statements.
+ *
  * @param url the URL of the task's data source; it may contain a password
  * @param defaultEngine the default engine of the job's queue
  */

@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A SQL script, split at its {@code TO RUN} statements, which run container images.
+ *
  * @param gaps the other statements before each {@code TO RUN}, and after the last
  */
 record RunProgram(

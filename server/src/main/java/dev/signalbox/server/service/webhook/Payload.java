@@ -33,6 +33,7 @@ record Payload(Webhook webhook, DeliverWebhookRequest request) {
 
   /**
    * One notification, which starts one run.
+   *
    * @param id unchanged on redelivery
    * @param unique whether the sender gives each notification a distinct id
    */

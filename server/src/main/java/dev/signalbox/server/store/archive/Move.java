@@ -4,6 +4,7 @@ import java.io.IOException;
 
 /**
  * A file that is due to move to the bucket.
+ *
  * @param stem its key without the version
  * @param bytes its size
  */

@@ -36,7 +36,9 @@ public final class BlobStore {
   private final long freeBytesMin;
   private final Object[] locks = IntStream.range(0, LOCKS).mapToObj(_ -> new Object()).toArray();
 
-  /** @param freeBytesMin the disk space to leave free, so that blobs never block the Raft log */
+  /**
+   * @param freeBytesMin the disk space to leave free, so that blobs never block the Raft log
+   */
   public BlobStore(Path directory, long freeBytesMin) {
     this.directory = directory;
     this.freeBytesMin = freeBytesMin;

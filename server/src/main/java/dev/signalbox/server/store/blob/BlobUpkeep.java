@@ -54,7 +54,9 @@ public final class BlobUpkeep {
   }
 
   /** Returns the milliseconds until the next call. */
-  @SuppressWarnings("ReferenceEquality") // Identity comparison is enough, because every change creates a new registry.
+  @SuppressWarnings(
+      "ReferenceEquality") // Identity comparison is enough, because every change creates a new
+  // registry.
   public long fetchForJobs() {
     JobRegistry jobs = replica.jobs();
     if (jobs == fetchedFor || replica.alone()) {
@@ -103,8 +105,9 @@ public final class BlobUpkeep {
 
   /**
    * Plans the uploads to the bucket for blobs that were last used before the time.
+   *
    * @param freshMs an object from before this time is uploaded again, because retention may be
-   * about to delete it
+   *     about to delete it
    */
   public List<Move> due(long beforeMs, long freshMs) throws IOException {
     List<Move> moves = new ArrayList<>();

@@ -13,6 +13,7 @@ import java.util.List;
 /**
  * A small file that lists the history's sealed segments (read-only SQLite files), so that start-up
  * need not open them.
+ *
  * @param sealed in ascending order of number
  * @param hiddenBeforeMs runs that ended before this time are expired, and hidden from reads
  */
@@ -40,6 +41,7 @@ record Catalog(List<Sealed> sealed, long hiddenBeforeMs) {
 
   /**
    * A segment that is closed to writes.
+   *
    * @param bytes the file's length
    * @param reportedBeforeMs runs that ended before this time were reported for output deletion
    * @param reportedRuns the number of those runs

@@ -4,6 +4,7 @@ import java.util.Arrays;
 
 /**
  * A run that has ended.
+ *
  * @param id the run's unique number
  * @param name the job's name
  * @param queue the queue's name

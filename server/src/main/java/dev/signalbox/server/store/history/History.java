@@ -51,6 +51,7 @@ public final class History implements AutoCloseable {
    * Opens or creates the history. A damaged file is moved aside with a warning, and its runs are
    * lost unless the log can replay them. SQLite's native library is stored in the sibling directory
    * "lib".
+   *
    * @throws IOException if the directory cannot be used, or holds a newer format
    */
   public static History open(Path dir, HistoryConfig config) throws IOException {
@@ -92,6 +93,7 @@ public final class History implements AutoCloseable {
    * Adds the runs that ended at a log index. Ignores an index that is not new, as in a replay. If
    * the backlog reaches its limit, as when the disk stays full, it blocks instead of dropping runs.
    * Called by one thread, with increasing indexes.
+   *
    * @throws IllegalStateException if the history is closed
    */
   public void append(long index, List<FinishedRun> runs) {
@@ -123,6 +125,7 @@ public final class History implements AutoCloseable {
 
   /**
    * Waits until everything appended is synced to disk.
+   *
    * @return false after the timeout, e.g. while the disk is full
    */
   public boolean flush(Duration timeout) throws InterruptedException {
@@ -239,6 +242,7 @@ public final class History implements AutoCloseable {
 
   /**
    * Loads or builds the index of one read-only segment, so that no query has to.
+   *
    * @return false if all were loaded already
    */
   public boolean indexNext() throws IOException {

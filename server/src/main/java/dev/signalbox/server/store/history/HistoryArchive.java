@@ -205,6 +205,7 @@ public final class HistoryArchive implements Archive, AutoCloseable {
 
   /**
    * Deletes runs that ended before the time, and reports them to {@code dropping}.
+   *
    * @return true if there is more to do
    */
   public boolean expire(long endedBeforeMs, History.ExpiryListener dropping)
@@ -214,7 +215,10 @@ public final class HistoryArchive implements Archive, AutoCloseable {
 
   /** Deletes expired runs, except those that a job's own retention policy protects. */
   public boolean expire(
-      long endedBeforeMs, Map<String, JobRetention> jobs, long nowMs, History.ExpiryListener dropping)
+      long endedBeforeMs,
+      Map<String, JobRetention> jobs,
+      long nowMs,
+      History.ExpiryListener dropping)
       throws IOException, InterruptedException {
     dropGap(endedBeforeMs - (jobs.isEmpty() ? 0 : RETAINED_GAP.toMillis()));
     synchronized (expiring) {
@@ -235,7 +239,8 @@ public final class HistoryArchive implements Archive, AutoCloseable {
     }
   }
 
-  private void updateRetained(long endedBeforeMs, History.ExpiryListener dropping) throws IOException {
+  private void updateRetained(long endedBeforeMs, History.ExpiryListener dropping)
+      throws IOException {
     long[] released =
         retained.endedBefore(endedBeforeMs).filter(id -> !selected.contains(id)).toArray();
     if (released.length > 0) {

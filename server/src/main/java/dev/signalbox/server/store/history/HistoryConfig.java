@@ -2,6 +2,7 @@ package dev.signalbox.server.store.history;
 
 /**
  * Limits of the history.
+ *
  * @param segmentRuns a file becomes read-only when it has this many runs
  * @param pendingRunsMax append blocks when more runs than this are unwritten
  * @param pendingBytesMax append blocks when more bytes than this are unwritten

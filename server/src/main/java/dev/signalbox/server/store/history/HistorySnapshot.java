@@ -9,6 +9,7 @@ import java.util.List;
 
 /**
  * A snapshot of the unexpired finished runs, without duplicates.
+ *
  * @param unsealed the runs that are in the writable segment file or queued for it
  */
 record HistorySnapshot(List<RunSet> unsealed, Catalog catalog, SealedIndexes indexes)

@@ -45,6 +45,7 @@ final class OpenSegment implements AutoCloseable {
 
   /**
    * Opens or creates the file.
+   *
    * @param indexBefore the log index after which a new file starts
    */
   static OpenSegment open(Path file, long number, long indexBefore)

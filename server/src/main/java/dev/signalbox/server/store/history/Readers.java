@@ -44,6 +44,7 @@ final class Readers implements AutoCloseable {
 
   /**
    * Reads from one segment.
+   *
    * @param gone the result if the segment has been deleted in the meantime
    */
   <T> T read(Key key, T gone, Read<T> read) throws SQLException {

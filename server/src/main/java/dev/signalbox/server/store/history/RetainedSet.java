@@ -47,6 +47,7 @@ final class RetainedSet {
 
   /**
    * Recomputes the set, loading only runs that are not in it yet.
+   *
    * @param jobs the retention settings by full job name
    */
   RetainedSet next(Archive archive, Map<String, JobRetention> jobs, long nowMs) {

@@ -23,6 +23,7 @@ import java.util.stream.IntStream;
 /**
  * An immutable columnar index of finished runs, read in place from a buffer. Only the distinct
  * {@code RunTraits} are on the heap, so many distinct names cost no memory.
+ *
  * <p>Rows are sorted by id. They are also grouped twice: by traits, and by name and traits. Within
  * a group they are sorted by end time. A count therefore takes a few binary searches per matching
  * group, however many runs the group has.
@@ -48,6 +49,7 @@ final class RunIndex implements RunSet {
 
   /**
    * One grouping of the rows.
+   *
    * @param rows row numbers, ordered by group
    * @param starts where each group starts in {@code rows}, and where the last one ends
    * @param traits the index of each group's {@code RunTraits}

@@ -8,6 +8,7 @@ import java.util.Arrays;
  * An in-memory summary of a sealed segment, which lets reads skip most segments. One long-lived run
  * would widen a min/max range of ids, so {@code blocks} lists the sorted values of id / 1024
  * instead: about a hundred for 50,000 runs.
+ *
  * @param number the number in the file's name
  * @param index the last log index in this segment or an earlier one
  * @param runs the number of runs, never 0

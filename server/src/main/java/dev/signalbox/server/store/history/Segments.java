@@ -27,6 +27,7 @@ final class Segments {
 
   /**
    * The readable segments.
+   *
    * @param open the number of the segment being written; -1 while there is none
    */
   record View(Catalog catalog, long open) {
@@ -45,6 +46,7 @@ final class Segments {
 
   /**
    * Finds the read-only segment files.
+   *
    * @param damages receives a message for each missing or damaged segment, by number
    */
   static Segments load(Path dir, Map<Long, String> damages) throws IOException {

@@ -154,6 +154,7 @@ public final class ClusterOutput implements OutputSource {
   /**
    * Copies an ended attempt's output to the stream, wherever it is stored. A lost attempt's output
    * may be incomplete.
+   *
    * @return the size in bytes; 0 if the output is lost
    * @throws ServiceException if the output is on a server or in a bucket that does not respond
    */
@@ -188,6 +189,7 @@ public final class ClusterOutput implements OutputSource {
   /**
    * Wakes the readers of runs with attempts on other servers, which send no notification of new
    * output. Called a few times a second.
+   *
    * @return whether there may be such readers
    */
   public boolean lookAgain() {
@@ -218,6 +220,7 @@ public final class ClusterOutput implements OutputSource {
   /**
    * Handles another server's request to store a second copy of a finished output, by fetching its
    * next part. This happens before the attempt's end is reported.
+   *
    * @return whether the copy is complete
    */
   private boolean keep(KeepOutputRequest request) throws IOException {

@@ -37,6 +37,7 @@ final class ClusterQueries implements OutputQueries {
 
   /**
    * This server's outputs.
+   *
    * @param own complete outputs, and those being written on this server
    */
   record Here(OutputStore own, LocalOutputs outputs, Copier copier) {}

@@ -33,6 +33,7 @@ final class IndexedOutput {
 
   /**
    * Adds the checkpoints that are missing.
+   *
    * @param countedBytesMax if more bytes than this are unindexed, their lines are not numbered
    */
   IndexedOutput(ReadableFile frames, Checkpoints checkpoints, long countedBytesMax)
@@ -60,7 +61,8 @@ final class IndexedOutput {
     }
   }
 
-  @SuppressWarnings("ThreadPriorityCheck") // Yield explicitly, because file reads never unmount a virtual thread.
+  @SuppressWarnings(
+      "ThreadPriorityCheck") // Yield explicitly, because file reads never unmount a virtual thread.
   static void letOthersRun() {
     Thread.yield();
   }

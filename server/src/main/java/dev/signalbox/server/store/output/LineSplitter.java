@@ -14,6 +14,7 @@ import java.util.Set;
 /**
  * Splits an output file's frames (records) into lines, and counts lines and rows. Long lines are
  * split into pieces. The state can be saved and resumed at any frame boundary.
+ *
  * <p>Lines are ordered by position: the file offset of the line feed, or of the first byte that
  * does not fit into a piece. So interleaved stdout and stderr do not break lines, and new lines
  * always sort after existing ones. A notice or the end of the output completes unfinished lines,
@@ -231,6 +232,7 @@ final class LineSplitter {
 
   /**
    * Appends text to the stream's current line, and emits what is complete.
+   *
    * @param text has no line feed
    * @param base the file offset of index 0 of the text's array
    * @param ends whether a line feed follows the text

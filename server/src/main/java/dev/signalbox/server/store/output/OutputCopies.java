@@ -58,6 +58,7 @@ final class OutputCopies {
 
   /**
    * A chunk of output read from another server.
+   *
    * @param whole whether this chunk ends the output
    */
   record Piece(byte[] data, boolean whole) {}
@@ -70,6 +71,7 @@ final class OutputCopies {
 
   /**
    * Copies the available output from the source, up to an offset.
+   *
    * @return the store that has the copy
    */
   OutputStore fetch(Output output, long until, Source source) throws IOException {
@@ -121,6 +123,7 @@ final class OutputCopies {
 
   /**
    * Appends data from a worker, unless that would leave a gap.
+   *
    * @param last whether the data ends the output
    * @return the stored size in bytes
    */

@@ -16,6 +16,7 @@ public interface OutputSource {
   /**
    * Reads complete frames from an offset. Damage is returned as a {@link Frame.Notice}. The list is
    * empty if the attempt has no output.
+   *
    * @param task the task's index
    * @param attempt the attempt's number
    * @param offset 0, or a frame's {@link Located#next}
@@ -26,6 +27,7 @@ public interface OutputSource {
   /**
    * Joins the pieces of a long row into one {@link Frame.Rows}; empty while the row is incomplete.
    * Later reads may return pieces of the same row, which the caller should ignore.
+   *
    * @param offset the offset of the first piece
    */
   Optional<Located> joinedRow(RunId run, int task, int attempt, long offset);

@@ -64,6 +64,7 @@ public final class OutputStore implements OutputSource {
 
   /**
    * Returns the path of an attempt's output file, and creates its directory.
+   *
    * @param task the task's index
    */
   public Path file(RunId run, int task, int attempt) throws IOException {
@@ -138,6 +139,7 @@ public final class OutputStore implements OutputSource {
   /**
    * Reads complete frames from an offset. A missing file is empty. Damage ends the list with a
    * notice.
+   *
    * @param offset a frame boundary
    * @param bytesMax the size limit, capped at 4 MiB; the first frame may exceed it
    */
@@ -224,8 +226,9 @@ public final class OutputStore implements OutputSource {
 
   /**
    * Deletes all output of the runs, with its indexes. Ignores missing files.
+   *
    * @param oldestLiveId an empty directory is deleted only if all its runs are older than this,
-   * because a live attempt may be about to create a file there
+   *     because a live attempt may be about to create a file there
    */
   public void delete(long[] runIds, long oldestLiveId) throws IOException {
     Map<Long, Set<Long>> byGroup =

@@ -36,6 +36,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Serves all registered RPCs over gRPC. Every call passes through the dispatcher.
+ *
  * @param blocking the executor for blocking calls
  */
 record GrpcBinding(Dispatcher dispatcher, Executor blocking) {

@@ -60,6 +60,7 @@ public final class GrpcServer implements AutoCloseable {
 
   /**
    * Starts listening. The health status is NOT_SERVING until {@link #serving}.
+   *
    * @param api called once, as late as possible
    * @param blocking the executor for blocking work, such as one virtual thread per task
    * @throws IOException if the address cannot be bound
@@ -113,7 +114,8 @@ public final class GrpcServer implements AutoCloseable {
     return started;
   }
 
-  @SuppressWarnings("deprecation") // Older clients, such as Python's, use the deprecated reflection service.
+  @SuppressWarnings(
+      "deprecation") // Older clients, such as Python's, use the deprecated reflection service.
   private static OperationTable standardServices(HealthStatusManager health) {
     OperationTable table = new OperationTable();
     for (BindableService service :

@@ -1,7 +1,7 @@
 package dev.signalbox.server.transport.grpc;
 
-import dev.signalbox.server.rpc.ProgramEnded;
 import dev.signalbox.server.rpc.ApiErrors;
+import dev.signalbox.server.rpc.ProgramEnded;
 import dev.signalbox.server.rpc.ServiceException;
 import io.grpc.Status;
 import io.grpc.StatusException;

@@ -19,7 +19,9 @@ final class BufferedBody extends OutputStream {
   private final Supplier<OutputStream> begin;
   private @Nullable OutputStream out;
 
-  /** @param begin sends the response headers and returns the body's stream */
+  /**
+   * @param begin sends the response headers and returns the body's stream
+   */
   BufferedBody(Supplier<OutputStream> begin) {
     this.begin = begin;
   }

@@ -31,7 +31,8 @@ final class ChangeEvents implements Handler.Sink<Changes> {
     this.answers = answers;
   }
 
-  @SuppressWarnings("unchecked") // The cast is safe, because only ChangeService.Watch has this route.
+  @SuppressWarnings(
+      "unchecked") // The cast is safe, because only ChangeService.Watch has this route.
   static Route.Work work(OperationTable.Entry<?, ?> entry, Answers answers) {
     var handler = (Handler.Streaming<WatchChangesRequest, Changes>) entry.handler();
     return (exchange, call, request) ->

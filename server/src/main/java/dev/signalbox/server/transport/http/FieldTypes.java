@@ -31,6 +31,7 @@ final class FieldTypes {
 
   /**
    * The field that a JSON value belongs to.
+   *
    * @param name the value's key in the document, or the key of its enclosing array
    * @param field empty if the field is unknown
    * @param whole whether the value is an entire repeated field or map, not one element
@@ -47,13 +48,16 @@ final class FieldTypes {
   private final Deque<Level> open = new ArrayDeque<>();
   private String name = "";
 
-  /** @param message the type of the document, whose first token has already been consumed */
+  /**
+   * @param message the type of the document, whose first token has already been consumed
+   */
   FieldTypes(Descriptor message) {
     open.push(new Level("", Optional.of(message), Optional.empty()));
   }
 
   /**
    * Consumes the document's next token.
+   *
    * @param text the field name, if the token is one
    * @return the type error, if any
    */

@@ -50,6 +50,7 @@ public final class HttpServer implements AutoCloseable {
 
   /**
    * The API and metrics to serve.
+   *
    * @param api first called during a request, and may block
    */
   public record Served(Supplier<Api> api, Metrics metrics) {}
@@ -61,6 +62,7 @@ public final class HttpServer implements AutoCloseable {
 
   /**
    * Starts the server.
+   *
    * @param hostNames names for this host, besides IP addresses and localhost, that clients may use
    * @throws IOException if the address cannot be bound
    */

@@ -18,6 +18,7 @@ import java.util.regex.Pattern;
 /**
  * Bundles ES modules into one script, because separate files take a third longer to load. Each
  * module becomes a function that returns its exports.
+ *
  * <p>It relies on the formatting of the UI's sources, and rejects import cycles and unknown forms
  * of import and export. It drops indentation and comments that start a line, even within a template
  * literal.
@@ -55,8 +56,10 @@ final class ModuleLinker {
 
   /**
    * Bundles a module with all that it imports by a relative path. Other imports remain.
+   *
    * <p>A module loaded with {@code await import('./path.js')} becomes a separate script, whose
    * default export has the module's exports. It shares modules only with the entry script.
+   *
    * @param entry the only module that may use await at its top level
    * @param sources returns the text of a module, by its path
    * @return the scripts by their file names

@@ -48,6 +48,7 @@ final class StrictJson {
 
   /**
    * Returns the error and its location; empty if the text is one valid JSON object.
+   *
    * @param message the expected message type
    */
   Optional<String> problem(String text, Descriptor message) {

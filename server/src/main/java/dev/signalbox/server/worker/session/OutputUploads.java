@@ -37,6 +37,7 @@ final class OutputUploads implements WorkerContext.Copies, AutoCloseable {
 
   /**
    * The server's acknowledgement.
+   *
    * @param size how many bytes of the output it has
    * @param done whether it needs no more
    */

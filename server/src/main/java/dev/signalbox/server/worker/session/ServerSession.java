@@ -80,6 +80,7 @@ public final class ServerSession implements Reports, AutoCloseable {
 
   /**
    * The worker's state that lasts across sessions.
+   *
    * @param seen the highest log index that a server has sent
    * @param outputs the directory for attempts' output
    * @param intervalMs the last renewal interval from a server, or 0
@@ -127,10 +128,11 @@ public final class ServerSession implements Reports, AutoCloseable {
 
   /**
    * Runs the session until it ends.
+   *
    * @param certificate called after each lease request; the session ends if it returns true
    * @return whether the server granted a lease
    * @throws IOException if this build does not support the feature level of the cluster, or the
-   * cluster rejects this worker
+   *     cluster rejects this worker
    */
   public boolean run(BiPredicate<Channel, GoOnResponse> certificate)
       throws IOException, InterruptedException, ExecutionException {

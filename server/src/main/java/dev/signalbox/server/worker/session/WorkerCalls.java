@@ -78,6 +78,7 @@ public final class WorkerCalls implements AutoCloseable {
 
   /**
    * A connected worker's session.
+   *
    * @param endNs when the session ends unless the worker asks for a lease
    * @param renewing whether a request to the leader is in flight
    */

@@ -129,10 +129,6 @@ class JudgmentsTest {
     assertThat(check.getSummary()).contains("w2");
   }
 
-
-
-
-
   private static Check directory(String mode, int format, Optional<Path> foreign) {
     var facts = new DirectoryChecks.Facts(DATA, "signalbox", mode, "" + format, "", foreign);
     return DirectoryChecks.judge(facts).getFirst();

@@ -89,7 +89,9 @@ final class SendingFixture implements AlertSender.Port {
   @Override
   public CompletionStage<Decision> report(Command command) {
     AlertCommand.AlertTried tried = (AlertCommand.AlertTried) command;
-    alerts = alerts.tried(tried.channel(), tried.number(), tried.error(), nowMs, LevelRules.at(level).alerts());
+    alerts =
+        alerts.tried(
+            tried.channel(), tried.number(), tried.error(), nowMs, LevelRules.at(level).alerts());
     return CompletableFuture.completedStage(null);
   }
 }

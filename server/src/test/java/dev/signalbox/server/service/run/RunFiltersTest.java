@@ -146,7 +146,8 @@ final class RunFiltersTest {
     rejected(() -> list(ANYONE, request().setBackfill("r7")), "not an id such as b7");
     rejected(
         () -> statistics.activity(ANYONE, activity().clearSince().build()), "since is required");
-    rejected(() -> statistics.activity(ANYONE, activity().setBuckets(201).build()), "from 1 to 200");
+    rejected(
+        () -> statistics.activity(ANYONE, activity().setBuckets(201).build()), "from 1 to 200");
     rejected(
         () -> statistics.activity(ANYONE, activity().setBucketSeconds(0).build()),
         "bucket_seconds 0");

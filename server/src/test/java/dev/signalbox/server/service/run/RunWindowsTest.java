@@ -89,7 +89,11 @@ final class RunWindowsTest {
         new RunWindows(InstantSource.system(), () -> FeatureLevel.CURRENT).addTo(asked, NIGHTLY);
     Run run = Run.submitted(new RunId(1), first, 1, 0);
     Run retry =
-        Run.submitted(new RunId(2), RunMetadata.repeating(run, asked, LevelRules.at(FeatureLevel.CURRENT).common()), 2, 0);
+        Run.submitted(
+            new RunId(2),
+            RunMetadata.repeating(run, asked, LevelRules.at(FeatureLevel.CURRENT).common()),
+            2,
+            0);
     for (Run each : List.of(run, retry)) {
       assertThat(each.resolver(0).text("${run.date} ${run.time}"))
           .isEqualTo("2026-01-10 2026-01-10T03:00:00+01:00");

@@ -43,8 +43,8 @@ class DataFormatTest {
     "raft/VERSION=1 log-starts-at-level-1 server.address.last replay-level=2, L2",
     "raft/VERSION=1 replay-level=first, SB-UPGRADE-300"
   })
-  void replayLevelComesFromTheFilesOrTheOperator(
-      String files, String expected, @TempDir Path dir) throws Exception {
+  void replayLevelComesFromTheFilesOrTheOperator(String files, String expected, @TempDir Path dir)
+      throws Exception {
     assertThat(levelOf(dir, files)).isEqualTo(expected);
   }
 

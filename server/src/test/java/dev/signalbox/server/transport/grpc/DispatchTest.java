@@ -1,6 +1,5 @@
 package dev.signalbox.server.transport.grpc;
 
-import dev.signalbox.server.service.Services;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -8,7 +7,6 @@ import dev.signalbox.api.armada.JobsGrpc;
 import dev.signalbox.api.members.v1.MembersGrpc;
 import dev.signalbox.api.members.v1.PositionRequest;
 import dev.signalbox.api.members.v1.PositionResponse;
-import dev.signalbox.api.sqlflow.SQLFlowGrpc;
 import dev.signalbox.api.v1.ArmadaGrpc;
 import dev.signalbox.api.v1.AuthGrpc;
 import dev.signalbox.api.v1.AuthStatus;
@@ -27,6 +25,7 @@ import dev.signalbox.api.v1.TaskSpec;
 import dev.signalbox.server.cluster.MemberKey;
 import dev.signalbox.server.rpc.Operation;
 import dev.signalbox.server.rpc.OperationTable;
+import dev.signalbox.server.service.Services;
 import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.stub.MetadataUtils;

@@ -7,7 +7,6 @@ import dev.signalbox.server.rpc.Gate;
 import dev.signalbox.server.rpc.OperationTable;
 import dev.signalbox.server.rpc.RecordedCalls;
 import dev.signalbox.server.rpc.ServiceLimits;
-import dev.signalbox.server.rpc.SqlFlowJobIds;
 import dev.signalbox.server.service.Api;
 import dev.signalbox.server.service.FakeReplica;
 import dev.signalbox.server.service.Services;

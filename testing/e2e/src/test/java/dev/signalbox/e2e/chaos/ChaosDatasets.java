@@ -151,6 +151,7 @@ final class ChaosDatasets {
 
   /**
    * Compares the dataset updates made with those that a consumer's runs received.
+   *
    * @param unlisted how many are still pending, or were cut from a run's list of updates
    */
   static List<String> differences(List<String> made, List<String> received, long unlisted) {

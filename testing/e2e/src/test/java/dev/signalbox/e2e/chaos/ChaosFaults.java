@@ -213,6 +213,7 @@ final class ChaosFaults {
 
   /**
    * Delays the leader's responses, so that writes forwarded by followers commit but time out.
+   *
    * <p>Before forwarding a write, a follower asks the leader for its Raft read index, so a long
    * delay from the start would block every write at that step. The delay therefore starts short,
    * and is raised during the second read-index request, by which time all clients' writes are

@@ -66,6 +66,7 @@ enum ChaosWorkload {
 
   /**
    * One API call.
+   *
    * @param value the value to record if the outcome is unknown
    * @param token sent instead of the admin's token, unless empty
    * @param send makes the call, and returns the value to record

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.signalbox.e2e.support.Launcher;
-import dev.signalbox.worker.engine.container.HostPrograms;
 import dev.signalbox.kubernetes.pod.KubernetesNamespace;
 import dev.signalbox.kubernetes.pod.SharesCluster;
+import dev.signalbox.worker.engine.container.HostPrograms;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.rbac.Role;

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
 import dev.signalbox.e2e.support.Launcher;
-import dev.signalbox.worker.engine.container.HostPrograms;
 import dev.signalbox.kubernetes.pod.KubernetesCluster;
 import dev.signalbox.kubernetes.pod.KubernetesNamespace;
+import dev.signalbox.worker.engine.container.HostPrograms;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;

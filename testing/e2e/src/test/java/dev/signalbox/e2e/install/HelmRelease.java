@@ -1,9 +1,9 @@
 package dev.signalbox.e2e.install;
 
 import dev.signalbox.e2e.support.Launcher;
-import dev.signalbox.worker.engine.container.HostPrograms;
 import dev.signalbox.kubernetes.pod.KubernetesCluster;
 import dev.signalbox.kubernetes.pod.KubernetesNamespace;
+import dev.signalbox.worker.engine.container.HostPrograms;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.io.IOException;
 import java.nio.file.Files;

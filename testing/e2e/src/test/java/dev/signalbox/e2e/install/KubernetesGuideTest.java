@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.e2e.support.Guide;
 import dev.signalbox.e2e.support.TestServer;
-import dev.signalbox.worker.engine.container.HostPrograms;
 import dev.signalbox.kubernetes.pod.KubernetesCluster;
 import dev.signalbox.kubernetes.pod.KubernetesNamespace;
+import dev.signalbox.worker.engine.container.HostPrograms;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;

@@ -26,6 +26,7 @@ final class Airflow implements AutoCloseable {
 
   /**
    * Starts the Airflow scheduler.
+   *
    * @param environment the Python environment that has Airflow
    * @param home the directory for Airflow's files
    * @param variables the variables that the DAG needs

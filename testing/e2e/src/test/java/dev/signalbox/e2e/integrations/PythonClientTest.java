@@ -16,6 +16,12 @@ final class PythonClientTest {
   @TestFactory
   @Timeout(value = 20, unit = TimeUnit.MINUTES)
   Stream<DynamicTest> pytest(@TempDir Path temp) throws Exception {
-    return Pytest.run(Pytest.clientEnvironment(), temp, Stream.concat(Stream.of("python/signalbox/tests"), PythonJobsTest.FILES.stream().map(file -> "--ignore=" + file)).toArray(String[]::new));
+    return Pytest.run(
+        Pytest.clientEnvironment(),
+        temp,
+        Stream.concat(
+                Stream.of("python/signalbox/tests"),
+                PythonJobsTest.FILES.stream().map(file -> "--ignore=" + file))
+            .toArray(String[]::new));
   }
 }

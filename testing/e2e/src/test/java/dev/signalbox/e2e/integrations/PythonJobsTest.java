@@ -1,7 +1,7 @@
 package dev.signalbox.e2e.integrations;
 
-import java.util.List;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
@@ -10,11 +10,17 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The pytest files for Python jobs and for installing the package. They take half of the package's time, so they run beside {@link PythonClientTest}. */
+/**
+ * The pytest files for Python jobs and for installing the package. They take half of the package's
+ * time, so they run beside {@link PythonClientTest}.
+ */
 @Tag("slow")
 @Tag("python")
 final class PythonJobsTest {
-  static final List<String> FILES = Stream.of("install", "job_runs", "jobs").map(name -> "python/signalbox/tests/test_" + name + ".py").toList();
+  static final List<String> FILES =
+      Stream.of("install", "job_runs", "jobs")
+          .map(name -> "python/signalbox/tests/test_" + name + ".py")
+          .toList();
 
   @TestFactory
   @Timeout(value = 20, unit = TimeUnit.MINUTES)

@@ -1,29 +1,31 @@
 package dev.signalbox.e2e.jobs;
-import com.sun.net.httpserver.HttpServer;
-import com.sun.net.httpserver.HttpExchange;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.nio.charset.StandardCharsets;
-import java.io.IOException;
-import java.util.List;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Tag;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import dev.signalbox.api.v1.Run;
+import dev.signalbox.e2e.support.PolicyRuns;
 import dev.signalbox.e2e.support.SecuredServer;
 import dev.signalbox.e2e.support.WorkerProcess;
-import dev.signalbox.e2e.support.PolicyRuns;
-import dev.signalbox.api.v1.Run;
-
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the http task type on a standalone worker of a secured server. */
 @Tag("slow")
 class HttpTasksTest {
-  private static final String TASKS = """
+  private static final String TASKS =
+      """
       list:
         script: |
           echo 'names=["a&é", "b"]' >>"$SIGNALBOX_VALUES"
@@ -42,26 +44,51 @@ class HttpTasksTest {
 
   @Test
   void requestsGetValuesAndSecretsUnderThePolicy() throws Exception {
-    HttpServer service = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0, "/", this::echo);
+    HttpServer service =
+        HttpServer.create(
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0, "/", this::echo);
     service.start();
     String url = "'http://127.0.0.1:" + service.getAddress().getPort() + "/'";
     try (SecuredServer server = SecuredServer.embedded(temp.resolve("data"));
-        var _ = WorkerProcess.start(temp.resolve("worker"), "--join", server.node.address(), "--join-token", server.joinToken("worker"), "--labels", "remote")) {
+        var _ =
+            WorkerProcess.start(
+                temp.resolve("worker"),
+                "--join",
+                server.node.address(),
+                "--join-token",
+                server.joinToken("worker"),
+                "--labels",
+                "remote")) {
       server.allowTasks("etl");
-      server.http(server.admin, "POST", "/v1/secrets", "{\"name\": \"etl/key\", \"value\": \"the-api-key\"}");
+      server.http(
+          server.admin,
+          "POST",
+          "/v1/secrets",
+          "{\"name\": \"etl/key\", \"value\": \"the-api-key\"}");
       PolicyRuns runs = new PolicyRuns(server.channel(server.admin));
 
       Run run = runs.run("etl", TASKS.replace("URL", url));
 
       assertThat(run.getState()).as(run.toString()).isEqualTo("SUCCEEDED");
-      assertThat(received).containsExactlyInAnyOrder("name=a&é&text=${secrets.key} Bearer the-api-key", "name=b&text=${secrets.key} Bearer the-api-key", "null null");
+      assertThat(received)
+          .containsExactlyInAnyOrder(
+              "name=a&é&text=${secrets.key} Bearer the-api-key",
+              "name=b&text=${secrets.key} Bearer the-api-key",
+              "null null");
       assertThat(runs.log(run.getId(), "show")).contains("null null");
-      assertThat(run.getTasksList().stream().filter(task -> task.getName().startsWith("each.")).map(task -> runs.log(run.getId(), task.getName())))
-          .hasSize(2).allMatch(log -> log.contains("Bearer") && !log.contains("the-api-key"));
-      assertThat(server.cli(server.admin, "workers", "--json").out()).contains("taskTypes", "\"http\"").doesNotContain("task type");
+      assertThat(
+              run.getTasksList().stream()
+                  .filter(task -> task.getName().startsWith("each."))
+                  .map(task -> runs.log(run.getId(), task.getName())))
+          .hasSize(2)
+          .allMatch(log -> log.contains("Bearer") && !log.contains("the-api-key"));
+      assertThat(server.cli(server.admin, "workers", "--json").out())
+          .contains("taskTypes", "\"http\"")
+          .doesNotContain("task type");
 
       server.setPolicy(PolicyRuns.policy("reports", "server").addEngines("sql"));
-      assertThatThrownBy(() -> runs.submit("reports", "a: {http: {url: " + url + "}}")).hasMessageContaining("uses the engine process");
+      assertThatThrownBy(() -> runs.submit("reports", "a: {http: {url: " + url + "}}"))
+          .hasMessageContaining("uses the engine process");
     } finally {
       service.stop(0);
     }
@@ -81,7 +108,10 @@ class HttpTasksTest {
 
   private void echo(HttpExchange exchange) throws IOException {
     try (exchange) {
-      String line = exchange.getRequestURI().getQuery() + " " + exchange.getRequestHeaders().getFirst("Authorization");
+      String line =
+          exchange.getRequestURI().getQuery()
+              + " "
+              + exchange.getRequestHeaders().getFirst("Authorization");
       received.add(line);
       exchange.sendResponseHeaders(200, 0);
       exchange.getResponseBody().write(line.getBytes(StandardCharsets.UTF_8));

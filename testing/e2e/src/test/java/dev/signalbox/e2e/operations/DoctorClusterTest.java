@@ -97,7 +97,9 @@ class DoctorClusterTest {
   @Order(1)
   void aHealthyClusterHasNoFinding() throws Exception {
     Findings findings =
-        await(LONG_TIMEOUT_S, found -> found.lines().stream().allMatch(line -> line.startsWith("OK")));
+        await(
+            LONG_TIMEOUT_S,
+            found -> found.lines().stream().allMatch(line -> line.startsWith("OK")));
     findings.expect("OK cluster quorum", "3 of 3 voters healthy, tolerates 1 failure");
     for (String id : List.of("n1", id(others.get(0)), id(others.get(1)))) {
       for (String name :

@@ -211,7 +211,8 @@ class FullStateTest {
 
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "TOKENS")
-  void aFullNamespaceIsRejectedWhileAnotherWorksAndTheServerRestarts(StateKind kind) throws Exception {
+  void aFullNamespaceIsRejectedWhileAnotherWorksAndTheServerRestarts(StateKind kind)
+      throws Exception {
     String rejection = fill(filler(kind));
     boolean reachesCountFirst =
         Set.of(StateKind.BACKFILLS, StateKind.QUEUES, StateKind.POOLS).contains(kind);

@@ -1,14 +1,12 @@
 package dev.signalbox.e2e.security;
 
-import com.sun.net.httpserver.HttpServer;
-import com.sun.net.httpserver.HttpHandlers;
-import com.sun.net.httpserver.Headers;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import static dev.signalbox.e2e.support.PolicyRuns.policy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
+import com.sun.net.httpserver.Headers;
+import com.sun.net.httpserver.HttpHandlers;
+import com.sun.net.httpserver.HttpServer;
 import dev.signalbox.api.v1.CancelRequest;
 import dev.signalbox.api.v1.Run;
 import dev.signalbox.e2e.support.Await;
@@ -17,6 +15,8 @@ import dev.signalbox.e2e.support.PolicyRuns;
 import dev.signalbox.e2e.support.SecuredServer;
 import dev.signalbox.e2e.support.TestServer;
 import dev.signalbox.e2e.support.WorkerProcess;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -264,13 +264,24 @@ class OsUserTest {
   @Test
   void anHttpTaskRunsAsTheUser() throws Exception {
     Path own = directoryOf(ETL, "http");
-    HttpServer service = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0, "/", HttpHandlers.of(200, new Headers(), "text"));
+    HttpServer service =
+        HttpServer.create(
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+            0,
+            "/",
+            HttpHandlers.of(200, new Headers(), "text"));
     service.start();
     try {
-      Run run = runs.run("etl", "a: {workdir: %s, http: {url: 'http://127.0.0.1:%d/', save: page}}".formatted(own, service.getAddress().getPort()));
+      Run run =
+          runs.run(
+              "etl",
+              "a: {workdir: %s, http: {url: 'http://127.0.0.1:%d/', save: page}}"
+                  .formatted(own, service.getAddress().getPort()));
       assertThat(runs.result(run, "a")).startsWith("SUCCEEDED");
       assertThat(Files.getAttribute(own.resolve("page"), "unix:uid")).hasToString(ETL);
-    } finally { service.stop(0); }
+    } finally {
+      service.stop(0);
+    }
   }
 
   @Test

@@ -65,6 +65,7 @@ class WholeValuesTest {
 
   /**
    * A SQL expression with its expected output.
+   *
    * @param text the value in CSV; null for NULL
    * @param json the value in JSON, without the quotes of a string
    */
@@ -102,7 +103,9 @@ class WholeValuesTest {
     String as = "-Dsignalbox.seed=" + SEED + " " + dialect;
 
     List<List<@Nullable String>> csv = Csv.records(fetched(server, token, "csv", as));
-    assertThat(csv).as(as).hasSize(5); // Two results of a header and a row each, with an empty line between.
+    assertThat(csv)
+        .as(as)
+        .hasSize(5); // Two results of a header and a row each, with an empty line between.
     byte[] arrow = fetched(server, token, "arrow", as);
     ByteArrayInputStream streams = new ByteArrayInputStream(arrow);
     List<String> lines = new String(fetched(server, token, "jsonl", as), UTF_8).lines().toList();

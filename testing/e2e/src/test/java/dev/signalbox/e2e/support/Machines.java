@@ -25,6 +25,7 @@ import java.util.stream.Stream;
 public final class Machines implements AutoCloseable {
   /**
    * Paths on the test host.
+   *
    * @param directory for the logs, the shared directory and mount points
    * @param project the command line's working directory, which no machine sees
    * @param program the directory with the bin/signalbox that the machines run

@@ -11,6 +11,7 @@ public final class Shell {
 
   /**
    * The result of a command.
+   *
    * @param output standard output and error, interleaved
    */
   public record Result(int exitCode, String output) {

@@ -54,6 +54,7 @@ public final class ThreeServers implements AutoCloseable {
 
   /**
    * Starts a cluster on the first server, and joins the others.
+   *
    * @param arguments passed to each server
    */
   private static ThreeServers start(int processes, List<Path> dataDirs, String... arguments)

@@ -66,6 +66,7 @@ public final class Witness {
 
   /**
    * Counts each task's attempts, by RUN/TASK.
+   *
    * @throws AssertionError if a task's attempts overlapped, or none of them has ended
    */
   public Map<String, Integer> attempts() throws IOException {

@@ -3,8 +3,8 @@ package dev.signalbox.e2e.ui;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.e2e.support.Await;
-import dev.signalbox.e2e.support.SupervisorProcesses;
 import dev.signalbox.e2e.support.Launcher;
+import dev.signalbox.e2e.support.SupervisorProcesses;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;

@@ -214,7 +214,8 @@ public final class ScriptedArmada implements AutoCloseable {
           return;
         }
         streams.add(stream);
-        deliver(stream, request.getFromMessageId().isEmpty() ? 0 : number(request.getFromMessageId()));
+        deliver(
+            stream, request.getFromMessageId().isEmpty() ? 0 : number(request.getFromMessageId()));
       }
     }
   }

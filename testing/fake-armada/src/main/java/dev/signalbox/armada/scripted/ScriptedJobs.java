@@ -61,6 +61,7 @@ public final class ScriptedJobs {
 
   /**
    * Sets the state that Armada's query API returns for a job.
+   *
    * @return false if the job was cancelled, which is final
    */
   public boolean set(String queue, String set, String job, JobState state) {

@@ -42,6 +42,7 @@ final class GeneratedJob {
 
   /**
    * Generates a random job.
+   *
    * @param nested the jobs that it may run
    */
   GeneratedJob(String name, Random random, int size, List<String> nested) {

@@ -64,6 +64,7 @@ public final class ResourceSimulation {
 
   /**
    * Runs the simulation, and returns the scenarios covered.
+   *
    * @throws Mismatch if a rule is broken
    */
   public Set<String> run() {

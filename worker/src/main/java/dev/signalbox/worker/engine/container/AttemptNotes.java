@@ -19,6 +19,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Stores one file of recovery data (a note) per container. A note is written after the container is
  * created and before it runs, so a note without a container means that it was removed.
+ *
  * @param directory contains only notes
  */
 public record AttemptNotes(Path directory) {
@@ -29,6 +30,7 @@ public record AttemptNotes(Path directory) {
 
   /**
    * The recovery data of one container.
+   *
    * @param output the output file
    * @param stop the final state that a stop requested, if any
    * @param sql whether it runs a SQL program
@@ -63,6 +65,7 @@ public record AttemptNotes(Path directory) {
 
   /**
    * The read position in an attempt's pod logs.
+   *
    * @param step the index of the current pod
    * @param logBegins the timestamp of its first log line; empty until known
    * @param offset where a SQL program's log starts in the output; negative until known

@@ -14,6 +14,7 @@ import java.util.Optional;
 
 /**
  * Converts a SQL task into a command and a secret file, which any container engine can run.
+ *
  * @param memoryBytesMax the database engine's memory limit
  * @param outputBytesMax the limit on stored output
  */

@@ -16,6 +16,7 @@ import java.util.Map;
 record ContainerFiles(DockerApi docker, String container, Workspace workspace) {
   /**
    * Copies the attempt's input files into the container.
+   *
    * @throws IOException if the Docker daemon cannot be reached
    */
   void copyIn() throws IOException, CannotRunException {
@@ -45,6 +46,7 @@ record ContainerFiles(DockerApi docker, String container, Workspace workspace) {
 
   /**
    * Copies the artifacts out of the container and stores them.
+   *
    * @throws IOException if the Docker daemon cannot be reached
    */
   Collected collect() throws IOException, InterruptedException {

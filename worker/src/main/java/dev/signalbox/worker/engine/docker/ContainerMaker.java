@@ -28,6 +28,7 @@ record ContainerMaker(
     AttemptListener listener) {
   /**
    * Creates the container, or reuses an existing one with the same name.
+   *
    * @return whether the container is new, and so has never run
    */
   boolean make() throws IOException, CannotRunException {

@@ -10,6 +10,7 @@ import java.util.regex.Pattern;
 
 /**
  * The result of inspecting a container.
+ *
  * @param removed whether it is being removed
  * @param started whether it ever ran
  * @param error why its start failed, or empty
@@ -57,6 +58,7 @@ record ContainerState(
 
   /**
    * Converts the container's exit status into an outcome.
+   *
    * @param lastError the last text on stderr
    */
   Outcome outcome(String lastError) {

@@ -17,8 +17,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A client for the Docker API. A rejected request throws {@link RejectedException}. Any other {@link
- * IOException} is a connection failure, and the call may be retried.
+ * A client for the Docker API. A rejected request throws {@link RejectedException}. Any other
+ * {@link IOException} is a connection failure, and the call may be retried.
  */
 final class DockerApi {
   /** The newest minor API version that this client was written against. */
@@ -129,6 +129,7 @@ final class DockerApi {
 
   /**
    * Sends the stop signal, kills the container after the timeout, and blocks until it has ended.
+   *
    * @return false if it was not running
    */
   boolean stop(String name, long seconds) throws IOException {
@@ -162,6 +163,7 @@ final class DockerApi {
 
   /**
    * Streams the container's log in Docker's multiplexed format.
+   *
    * @param follow whether to continue until the container ends, which may miss the last lines
    */
   HttpExchange logs(String name, boolean follow) throws IOException {

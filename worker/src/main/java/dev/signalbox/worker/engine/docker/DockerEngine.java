@@ -37,6 +37,7 @@ public final class DockerEngine implements Engine {
 
   /**
    * Identifies the owner of containers.
+   *
    * @param cluster an alphanumeric id that distinguishes clusters sharing a daemon
    * @param worker the worker's id
    */
@@ -48,6 +49,7 @@ public final class DockerEngine implements Engine {
 
   /**
    * The engine's settings.
+   *
    * @param directory the worker's directory
    * @param outputBytesMax the limit on an attempt's stored output
    */
@@ -71,6 +73,7 @@ public final class DockerEngine implements Engine {
 
   /**
    * Creates the engine.
+   *
    * @param supervisors remove the containers when the lease expires, even if the worker is down
    */
   public DockerEngine(Config config, Supervisors supervisors, AttemptListener listener) {

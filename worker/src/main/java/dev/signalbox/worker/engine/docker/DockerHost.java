@@ -11,6 +11,7 @@ import java.util.regex.Pattern;
 
 /**
  * The address of a Docker daemon.
+ *
  * @param text the address as a URL
  */
 public record DockerHost(String text, SocketAddress address) {

@@ -29,6 +29,7 @@ final class HttpExchange implements AutoCloseable {
 
   /**
    * An HTTP request.
+   *
    * @param target path and query
    * @param header one extra header line, such as the content type
    * @param file the body, if it is too large for memory

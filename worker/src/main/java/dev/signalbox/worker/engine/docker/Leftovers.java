@@ -26,6 +26,7 @@ final class Leftovers implements AutoCloseable {
 
   /**
    * Creates the cleaner.
+   *
    * @param wanted tests whether a container name belongs to an attempt that is still tracked
    */
   Leftovers(DockerApi docker, DockerEngine.Owner owner, Predicate<String> wanted) {

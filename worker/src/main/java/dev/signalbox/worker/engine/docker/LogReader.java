@@ -23,6 +23,7 @@ final class LogReader {
 
   /**
    * Copies the log until the container ends.
+   *
    * @param grown receives the output's length whenever no more data is available
    */
   static void copy(InputStream log, LogSink to, LongConsumer grown)

@@ -60,6 +60,7 @@ public final class FakeProcesses {
 
   /**
    * Creates an instance without attempts.
+   *
    * @param nowMs wall time in epoch milliseconds
    */
   public FakeProcesses(Frames frames, long nowMs) {

@@ -7,17 +7,18 @@ import java.util.List;
 /**
  * A script for a fake attempt, with one step per line. Empty lines and lines that start with {@code
  * #} are ignored. A script without a terminal step exits with 0.
+ *
  * <ul>
- * <li>{@code log TEXT} writes a line to stdout
- * <li>{@code err TEXT} writes a line to stderr
- * <li>{@code bytes N} writes N bytes to stdout, ending with a line feed
- * <li>{@code wait 5s} waits; units are ms, s, m, h
- * <li>{@code stubborn} ignores graceful stops from now on
- * <li>{@code exit N} ends with an exit code from 0 to 255
- * <li>{@code signal N} ends by a signal from 1 to 64
- * <li>{@code fail TEXT} ends as FAILED with a message and no exit code
- * <li>{@code lost} ends as LOST
- * <li>{@code hang} runs until it is stopped
+ *   <li>{@code log TEXT} writes a line to stdout
+ *   <li>{@code err TEXT} writes a line to stderr
+ *   <li>{@code bytes N} writes N bytes to stdout, ending with a line feed
+ *   <li>{@code wait 5s} waits; units are ms, s, m, h
+ *   <li>{@code stubborn} ignores graceful stops from now on
+ *   <li>{@code exit N} ends with an exit code from 0 to 255
+ *   <li>{@code signal N} ends by a signal from 1 to 64
+ *   <li>{@code fail TEXT} ends as FAILED with a message and no exit code
+ *   <li>{@code lost} ends as LOST
+ *   <li>{@code hang} runs until it is stopped
  * </ul>
  */
 public record FakeScript(List<Step> steps) {
@@ -65,6 +66,7 @@ public record FakeScript(List<Step> steps) {
 
   /**
    * Parses a script.
+   *
    * @throws FakeScriptException for the first invalid line
    */
   public static FakeScript parse(String text) throws FakeScriptException {

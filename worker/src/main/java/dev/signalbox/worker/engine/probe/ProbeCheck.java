@@ -10,6 +10,7 @@ import java.util.Optional;
 interface ProbeCheck {
   /**
    * The result of one check.
+   *
    * @param text a log message that stays the same until the condition changes
    * @param end the attempt's outcome; empty to keep waiting
    */

@@ -128,7 +128,8 @@ public final class ProbeEngine implements Engine {
   private static ProbeCheck.Seen checkTime(String time) {
     OptionalLong dueMs = Times.parse(time, ZoneOffset.UTC);
     if (dueMs.isEmpty()) {
-      return ProbeCheck.Seen.never(Quoting.quote(time) + " is not a time such as 2026-01-31T09:00Z");
+      return ProbeCheck.Seen.never(
+          Quoting.quote(time) + " is not a time such as 2026-01-31T09:00Z");
     }
     return System.currentTimeMillis() < dueMs.getAsLong()
         ? ProbeCheck.Seen.notYet("waiting until " + time)

@@ -55,6 +55,7 @@ final class ProbeLog {
 
   /**
    * Appends a line unless it repeats the previous one.
+   *
    * @param end whether this is the last line, which is synced to disk
    * @return whether the line was added
    */

@@ -1,11 +1,9 @@
 package dev.signalbox.worker.engine.process;
 
-import java.util.stream.Stream;
-import dev.signalbox.spi.task.TaskProgram;
-import java.util.TreeMap;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.ResourceLimits;
+import dev.signalbox.spi.task.TaskProgram;
 import dev.signalbox.worker.engine.AttemptListener;
 import dev.signalbox.worker.engine.AttemptOrder;
 import dev.signalbox.worker.supervisor.protocol.Message;
@@ -14,13 +12,16 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Runs commands and scripts on this machine. A script becomes a file: its text is never part of a
  * command line.
  */
 public final class ProcessEngine extends SupervisedEngine {
-  private final List<String> syncProgram; private final List<String> taskProgram;
+  private final List<String> syncProgram;
+  private final List<String> taskProgram;
 
   public ProcessEngine(Config config, Supervisors supervisors, AttemptListener listener) {
     this(config, supervisors, listener, List.of(), List.of());
@@ -29,13 +30,19 @@ public final class ProcessEngine extends SupervisedEngine {
   /**
    * Creates an engine that can also start Signalbox's own programs.
    *
-   * @param syncProgram the command line of {@code signalbox job}; empty for a separate worker, because only a server applies the result of a git sync
+   * @param syncProgram the command line of {@code signalbox job}; empty for a separate worker,
+   *     because only a server applies the result of a git sync
    * @param taskProgram the command line of {@link TaskProgram}
    */
   public ProcessEngine(
-      Config config, Supervisors supervisors, AttemptListener listener, List<String> syncProgram, List<String> taskProgram) {
+      Config config,
+      Supervisors supervisors,
+      AttemptListener listener,
+      List<String> syncProgram,
+      List<String> taskProgram) {
     super("process", config, supervisors, listener);
-    this.syncProgram = List.copyOf(syncProgram); this.taskProgram = List.copyOf(taskProgram);
+    this.syncProgram = List.copyOf(syncProgram);
+    this.taskProgram = List.copyOf(taskProgram);
   }
 
   @Override
@@ -44,8 +51,12 @@ public final class ProcessEngine extends SupervisedEngine {
     ResourceLimits limits = order.task().limits();
     return switch (order.task().action()) {
       case Action.Sync sync -> sync(order, sync);
-      case Action.Extension own -> ownProgram(Stream.concat(taskProgram.stream(), Stream.of(own.kind())).toList(), TaskProgram.environment(own.settings()), limits);
-case Action.Command command -> Launch.once(command.argv(), limits);
+      case Action.Extension own ->
+          ownProgram(
+              Stream.concat(taskProgram.stream(), Stream.of(own.kind())).toList(),
+              TaskProgram.environment(own.settings()),
+              limits);
+      case Action.Command command -> Launch.once(command.argv(), limits);
       case Action.Script script -> {
         byte[] text = script.text().getBytes(StandardCharsets.UTF_8);
         String file = made.write(order.key(), text).toString();
@@ -63,11 +74,14 @@ case Action.Command command -> Launch.once(command.argv(), limits);
     List<String> argv = new ArrayList<>(syncProgram);
     argv.addAll(List.of("pack", "--allow-local=" + order.policy().isUnrestricted()));
     argv.addAll(sync.arguments());
-    return ownProgram(argv, Map.of(), order.task().limits()); }
+    return ownProgram(argv, Map.of(), order.task().limits());
+  }
 
- private static Launch ownProgram(List<String> argv, Map<String, String> variables, ResourceLimits limits) {
- Map<String, String> env = new TreeMap<>(variables);
- env.put("JAVA_HOME", System.getProperty("java.home")); env.put("SIGNALBOX_REBUILD", "off");
- return new Launch(Message.Mode.BYTES, argv, env, new byte[0], limits, false);
+  private static Launch ownProgram(
+      List<String> argv, Map<String, String> variables, ResourceLimits limits) {
+    Map<String, String> env = new TreeMap<>(variables);
+    env.put("JAVA_HOME", System.getProperty("java.home"));
+    env.put("SIGNALBOX_REBUILD", "off");
+    return new Launch(Message.Mode.BYTES, argv, env, new byte[0], limits, false);
   }
 }

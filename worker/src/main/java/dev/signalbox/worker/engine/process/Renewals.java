@@ -40,6 +40,7 @@ final class Renewals {
 
   /**
    * Sends a new lease deadline.
+   *
    * @param loseAll stops all attempts, for a supervisor that would let them outlive their lease
    */
   synchronized void renew(long newEndNs, Runnable loseAll) {
@@ -59,6 +60,7 @@ final class Renewals {
   /**
    * Sends a start request unless its lease has expired. The lock keeps a new lease from being sent
    * in between.
+   *
    * @return false if the lease has expired
    */
   synchronized boolean sendUnless(BooleanSupplier leaseIsOver, Runnable sendOrder) {

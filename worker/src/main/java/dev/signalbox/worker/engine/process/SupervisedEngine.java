@@ -40,6 +40,7 @@ public abstract class SupervisedEngine implements Engine {
 
   /**
    * The engine's settings.
+   *
    * @param directory the worker's directory
    * @param baseEnv default variables that a task may override; see {@link #baseEnv}
    * @param outputBytesMax the limit on an attempt's stored output
@@ -97,6 +98,7 @@ public abstract class SupervisedEngine implements Engine {
 
   /**
    * The process to start for an attempt.
+   *
    * @param mode the format of its stdout
    * @param argv the program and its arguments
    * @param env required variables, which the task cannot override
@@ -119,9 +121,10 @@ public abstract class SupervisedEngine implements Engine {
 
   /**
    * Returns the process to start for an attempt.
+   *
    * @param made stores files for the process, which are deleted with the attempt
    * @throws IOException if the launch cannot be prepared; a message with an error code is reported
-   * unchanged
+   *     unchanged
    */
   protected abstract Launch launch(AttemptOrder order, AttemptPlace made, String workdir)
       throws IOException;

@@ -134,8 +134,9 @@ final class SupervisorClient implements AutoCloseable {
 
   /**
    * Creates a client.
+   *
    * @param takesNewAttempts if so, a supervisor of an earlier version, or with other privileges, is
-   * replaced once it is idle
+   *     replaced once it is idle
    */
   SupervisorClient(SupervisorStarter starter, boolean takesNewAttempts) {
     this.takesNewAttempts = takesNewAttempts;
@@ -160,6 +161,7 @@ final class SupervisorClient implements AutoCloseable {
 
   /**
    * Reattaches to the expected attempts.
+   *
    * @return the attempts that the supervisor has no record of
    */
   Set<AttemptKey> recover(Set<AttemptKey> expected, AttemptListener listener) {
@@ -234,6 +236,7 @@ final class SupervisorClient implements AutoCloseable {
 
   /**
    * Stops an attempt.
+   *
    * @param listener receives the result if the attempt has no listener yet
    */
   void stop(Message.Stop stop, AttemptListener listener) {

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Connects to the supervisor of a directory, and starts one if there is none.
+ *
  * @param directory the supervisor's directory, accessible only to its owner
  * @param command starts a supervisor when the directory is added as the last argument
  */

@@ -43,9 +43,10 @@ public final class Supervisors implements AutoCloseable {
 
   /**
    * Discovers a worker's supervisors.
+   *
    * @param worker the worker's directory, accessible only to its owner
    * @param command starts a supervisor when the supervisor's directory is added as the last
-   * argument
+   *     argument
    */
   public static Supervisors of(Path worker, List<String> command) {
     try {

@@ -51,6 +51,7 @@ public final class SqlEngine extends SupervisedEngine {
 
   /**
    * The settings of the SQL process.
+   *
    * @param command starts the process, which reads a {@link SqlHandover} from stdin
    * @param defaultDatabase the file of the data source {@code default}
    * @param env the process's environment variables

@@ -10,6 +10,7 @@ import java.util.function.Consumer;
 
 /**
  * Retries file transfers while a server is unavailable.
+ *
  * @param wanted false once the result is no longer needed
  * @param waiting receives the reason once retries have reached their longest pause
  */

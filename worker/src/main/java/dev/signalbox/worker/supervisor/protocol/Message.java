@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A message between a client and the supervisor: a big-endian length (4 bytes), a kind (1 byte) and
  * fields. Messages describe actual or desired state, so they are idempotent.
+ *
  * <p>A supervisor outlives upgrades, so existing encodings must never change. New fields are
  * appended as {@link TaggedFields}, and an unknown kind is read as {@link Newer} and ignored.
  */
@@ -83,15 +84,17 @@ public sealed interface Message {
 
   /**
    * Sets the lease deadline.
+   *
    * @param ms the remaining time when sent, for versions before 5; 0 for no deadline
    * @param endNs the deadline on {@code BootClock}; 0 for none, or if the sender is older than
-   * version 5
+   *     version 5
    */
   record Renew(long ms, long endNs) implements Message {}
 
   /**
    * Registers a request that stops an external attempt, such as a container. The supervisor sends
    * it if the lease expires before the attempt is forgotten.
+   *
    * @param address a socket's path, or HOST:PORT
    * @param request the bytes to send, which must get a response
    */
@@ -111,6 +114,7 @@ public sealed interface Message {
 
   /**
    * An attempt's status.
+   *
    * @param startedMs wall time; 0 if it has not started
    * @param outputBytes the length of the complete records in its output file
    * @param ended null until it has ended
@@ -148,6 +152,7 @@ public sealed interface Message {
 
   /**
    * The process to start.
+   *
    * @param argv the program, looked up in the PATH of {@code env}, and its arguments
    * @param env the whole environment
    * @param workdir an absolute path
@@ -155,7 +160,7 @@ public sealed interface Message {
    * @param outputBytesMax the output file's size limit
    * @param input the initial stdin; empty for none
    * @param serial whether the process is reusable for attempts with the same {@code argv} and
-   * {@code env}. After each attempt it writes a one-byte exit code to its stdin socket.
+   *     {@code env}. After each attempt it writes a one-byte exit code to its stdin socket.
    * @param open whether stdin stays open for {@link Input} messages, until one marks the end
    * @param secrets the values to mask in the log
    * @param logTimes whether log records get timestamps
@@ -242,6 +247,7 @@ public sealed interface Message {
 
   /**
    * Reads a message.
+   *
    * @param in exactly one message, without its length prefix
    * @throws MalformedException if the message is invalid
    */

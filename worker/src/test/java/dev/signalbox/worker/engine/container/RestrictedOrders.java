@@ -7,7 +7,6 @@ import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.worker.engine.AttemptOrder;
-import dev.signalbox.worker.engine.container.ContainerPolicy;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -38,5 +37,4 @@ public abstract class RestrictedOrders {
         .withContainer(
             new Container("image", Container.Pull.MISSING, List.of(), "", "", mounts, 0, 0));
   }
-
 }

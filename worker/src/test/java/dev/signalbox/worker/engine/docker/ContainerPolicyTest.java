@@ -1,24 +1,14 @@
 package dev.signalbox.worker.engine.docker;
 
-import dev.signalbox.worker.engine.container.RestrictedOrders;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.signalbox.core.auth.NamespacePolicy;
 import dev.signalbox.core.files.FilePlan;
 import dev.signalbox.core.files.SharedDirectory;
-import dev.signalbox.core.job.Action;
-import dev.signalbox.core.job.Container;
-import dev.signalbox.core.job.TaskSpec;
-import dev.signalbox.core.run.AttemptKey;
-import dev.signalbox.core.run.RunId;
-import dev.signalbox.worker.engine.AttemptOrder;
 import dev.signalbox.worker.engine.Transfer;
 import dev.signalbox.worker.engine.Workspace;
-import dev.signalbox.worker.engine.container.CannotRunException;
-import dev.signalbox.worker.engine.container.ContainerPolicy;
-import java.io.IOException;
+import dev.signalbox.worker.engine.container.RestrictedOrders;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -26,18 +16,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 class ContainerPolicyTest extends RestrictedOrders {
-
-
-
-
-
-
-
-
-
 
   @Test
   void dockerRunsAsThePolicysUser() throws Exception {
@@ -46,10 +26,6 @@ class ContainerPolicyTest extends RestrictedOrders {
     assertThat(config.path("User").asText()).isEqualTo("61001:61002");
     assertThat(config.at("/HostConfig/SecurityOpt/0").asText()).isEqualTo("no-new-privileges");
   }
-
-
-
-
 
   @Test
   void aSubdirectoryIsMountedOnlyIfNoLinkCanLeadElsewhere() throws Exception {

@@ -38,8 +38,7 @@ final class AttemptFilesTest {
   }
 
   @Test
-  void repeatedOrderKeepsIntactFileAndRepairsTruncatedFile(@TempDir Path temp)
-      throws Exception {
+  void repeatedOrderKeepsIntactFileAndRepairsTruncatedFile(@TempDir Path temp) throws Exception {
     AttemptFiles files = new AttemptFiles(temp);
     AttemptKey key = new AttemptKey(new RunId(1), "a", 1, 1);
     byte[] script = {1, 2, 3};

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The VERSION file in the log's directory. It holds the format version, and is locked while open to
  * keep out other processes.
+ *
  * <p>The version is 1 up to feature level 2, and the feature level from then on. Every release
  * checks it, so none opens a log of a level that it does not support.
  */

@@ -71,6 +71,7 @@ final class Proposal implements Message {
   /**
    * Fails the proposal on a new thread, because Ratis may hold its locks here, and a callback may
    * append again.
+   *
    * @param ifNotEntered the kind of failure if the entry certainly never entered the log
    */
   void fail(Kind ifNotEntered, String why, @Nullable Throwable cause) {

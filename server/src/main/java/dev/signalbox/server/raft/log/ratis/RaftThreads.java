@@ -77,6 +77,7 @@ final class RaftThreads {
   /**
    * Interrupts Ratis's log writer during a close. It checks for shutdown only once a second, which
    * would delay every close. All acknowledged entries are on disk by then.
+   *
    * @param logOpen true until the log begins to close
    */
   void hurryLogWorker(BooleanSupplier logOpen) {

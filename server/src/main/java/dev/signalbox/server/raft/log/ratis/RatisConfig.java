@@ -8,6 +8,7 @@ import java.util.List;
 
 /**
  * The configuration of one member's log.
+ *
  * @param dir a directory that only the log uses
  */
 public record RatisConfig(
@@ -15,6 +16,7 @@ public record RatisConfig(
 
   /**
    * The initial membership. Once a log exists, the members are read only from it.
+   *
    * @param self the id of this member
    * @param founders the members of a new group, including this one; empty when joining a group
    * @param calls the transport to other members
@@ -38,10 +40,11 @@ public record RatisConfig(
   /**
    * A snapshot is taken when any of these limits is reached since the last one. See also {@link
    * SnapshotTrigger#APPLY_MAX_NS}.
+   *
    * @param entriesMax entries applied
    * @param bytesMax bytes of entries applied
    * @param segmentsMax log files; each start adds one, so this bounds the files that a mostly idle
-   * server reads after many restarts
+   *     server reads after many restarts
    */
   public record Snapshots(long entriesMax, long bytesMax, int segmentsMax) {
     public static final Snapshots DEFAULT = new Snapshots(50_000, 64L << 20, 16);

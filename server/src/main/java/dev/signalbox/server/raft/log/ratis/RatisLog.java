@@ -88,6 +88,7 @@ public final class RatisLog implements Log {
 
   /**
    * Locks the directory. Nothing is read, and nothing can be appended, before {@link #start}.
+   *
    * @throws LogDamagedException if the files have another format version (SB-LOG-505)
    * @throws IOException if the directory can't be used, or is in use (SB-LOG-423)
    */
@@ -114,6 +115,7 @@ public final class RatisLog implements Log {
   /**
    * Opens the log, and restores the applier from the newest snapshot. Later entries are replayed in
    * the background, after which a single member becomes the leader.
+   *
    * @throws LogDamagedException if the files can't be used (SB-LOG-500)
    */
   public void start() throws IOException {

@@ -94,8 +94,8 @@ final class RatisMember {
   }
 
   /** Creates the Raft server. Nothing runs before {@link #start}. */
-  static RatisMember create(Wiring wiring, StateMachineBridge.Opened opened, Relocations relocations)
-      throws IOException {
+  static RatisMember create(
+      Wiring wiring, StateMachineBridge.Opened opened, Relocations relocations) throws IOException {
     RatisConfig config = wiring.config();
     StateMachineBridge bridge = new StateMachineBridge(wiring, groupFile(config), opened);
     forbidExit();
@@ -300,6 +300,7 @@ final class RatisMember {
 
   /**
    * Deletes log entries that the snapshots cover.
+   *
    * @param index the last entry to delete
    */
   void purge(long index) {

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * One record of a Ratis segment file: a varint length, a LogEntryProto of that length, and the
  * CRC32C of both (4 bytes, big-endian). The format is private to Ratis, so the tests of {@link
  * SegmentCheck} use files that Ratis wrote to detect changes.
+ *
  * @param end the offset after the record
  */
 record SegmentRecord(long term, long index, int end) {

@@ -37,7 +37,9 @@ final class Settings {
 
   private Settings() {}
 
-  /** @param alone whether this member is the only voter at start-up */
+  /**
+   * @param alone whether this member is the only voter at start-up
+   */
   static RaftProperties of(RatisConfig config, boolean alone) {
     RaftProperties properties = new RaftProperties();
     RaftServerConfigKeys.setStorageDir(properties, List.of(config.dir().toFile()));

@@ -98,6 +98,7 @@ final class SnapshotStore implements StateMachineStorage {
 
   /**
    * Restores the applier from the newest readable snapshot, or to an empty state.
+   *
    * @return the snapshot's log position; empty if there is none
    */
   Optional<TermIndex> restore(Applier applier) throws IOException {

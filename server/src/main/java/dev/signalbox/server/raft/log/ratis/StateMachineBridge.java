@@ -229,6 +229,7 @@ final class StateMachineBridge extends BaseStateMachine {
    * Applies an entry. A detached bridge skips it, and it is applied when the log reopens. Skips and
    * failures are hidden from Ratis: if its updater fails while the server is closing, it hangs and
    * blocks the close.
+   *
    * @return whether the entry was applied
    */
   private synchronized boolean apply(TermIndex at, byte[] bytes, @Nullable Proposal proposal) {

@@ -28,6 +28,7 @@ final class VoteFile {
   /**
    * Rewrites the file if it is truncated. Voting twice in one term could elect two leaders, so a
    * member that may have voted skips to a term that no server has reached.
+   *
    * @param dir Ratis's directory, which may not exist
    * @param lastTerm the highest term of all entries and snapshots
    * @param voted whether this member may have voted for another
