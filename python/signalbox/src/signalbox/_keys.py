@@ -2,9 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from datetime import timedelta
-from typing import Literal, TypedDict
+from typing import TYPE_CHECKING, Any, Literal, TypedDict
+
+if TYPE_CHECKING:
+    from typing_extensions import Unpack
 
 
 class Job(TypedDict, total=False):
@@ -53,6 +56,7 @@ class Job(TypedDict, total=False):
     wait: bool
     separate: bool
     wait_for: WaitFor
+    http: Http
     env: Mapping[str, object]
     secrets: Sequence[str] | Mapping[str, str]
     secret_files: Sequence[str] | Mapping[str, str]
@@ -204,6 +208,7 @@ class Hook(TypedDict, total=False):
     wait: bool
     separate: bool
     wait_for: WaitFor
+    http: Http
     env: Mapping[str, object]
     secrets: Sequence[str] | Mapping[str, str]
     secret_files: Sequence[str] | Mapping[str, str]
@@ -241,6 +246,15 @@ class Hooks(TypedDict, total=False):
     after: Hook | object
     on_failure: Hook | object
     always: Hook | object
+
+
+class Http(TypedDict, total=False):
+    url: object
+    method: object
+    query: Mapping[str, object]
+    headers: Mapping[str, object]
+    body: object
+    save: object
 
 
 class Identity(TypedDict, total=False):
@@ -463,15 +477,24 @@ class Options(FunctionKeys, total=False):
     separate: bool
 
 
+class TaskTypes:
+    """The task types of extensions."""
+
+    _define: Callable[[str, Mapping[str, object]], Any]
+
+    def http(self, settings: Http, /, **keys: Unpack[Options]) -> Any:
+        return self._define("http", {"http": settings, **keys})
+
+
 NESTED: dict[str, dict[str, str]] = {
-    "job": {"params": "*parameter", "concurrency": "concurrency", "schedule": "schedule", "window": "window", "after": "after", "on": "on", "alerts": "alerts", "retention": "retention", "assets": "projectAssets", "defaults": "defaults", "tasks": "*task", "hooks": "hooks", "dbt": "dbt", "sql": "sqlFile", "load": "load", "into": "into", "wait-for": "waitFor", "identity": "identity", "retries": "retries", "exit-codes": "exitCodes", "repeat": "repeat", "checks": "*check", "pool": "pool", "limits": "limits", "container": "container"},
+    "job": {"params": "*parameter", "concurrency": "concurrency", "schedule": "schedule", "window": "window", "after": "after", "on": "on", "alerts": "alerts", "retention": "retention", "assets": "projectAssets", "defaults": "defaults", "tasks": "*task", "hooks": "hooks", "dbt": "dbt", "sql": "sqlFile", "load": "load", "into": "into", "wait-for": "waitFor", "http": "http", "identity": "identity", "retries": "retries", "exit-codes": "exitCodes", "repeat": "repeat", "checks": "*check", "pool": "pool", "limits": "limits", "container": "container"},
     "check": {"rows": "rowRange"},
     "defaults": {"identity": "identity", "retries": "retries", "exit-codes": "exitCodes", "pool": "pool", "limits": "limits", "container": "container"},
-    "hook": {"dbt": "dbt", "sql": "sqlFile", "load": "load", "into": "into", "wait-for": "waitFor", "identity": "identity", "retries": "retries", "exit-codes": "exitCodes", "repeat": "repeat", "checks": "*check", "pool": "pool", "limits": "limits", "container": "container"},
+    "hook": {"dbt": "dbt", "sql": "sqlFile", "load": "load", "into": "into", "wait-for": "waitFor", "http": "http", "identity": "identity", "retries": "retries", "exit-codes": "exitCodes", "repeat": "repeat", "checks": "*check", "pool": "pool", "limits": "limits", "container": "container"},
     "hooks": {"before": "hook", "after": "hook", "on-failure": "hook", "always": "hook"},
     "on": {"webhook": "webhook"},
     "schedule": {"calendar": "calendar"},
-    "task": {"for-each": "range", "dbt": "dbt", "sql": "sqlFile", "load": "load", "into": "into", "wait-for": "waitFor", "identity": "identity", "retries": "retries", "exit-codes": "exitCodes", "repeat": "repeat", "checks": "*check", "pool": "pool", "limits": "limits", "container": "container"},
+    "task": {"for-each": "range", "dbt": "dbt", "sql": "sqlFile", "load": "load", "into": "into", "wait-for": "waitFor", "http": "http", "identity": "identity", "retries": "retries", "exit-codes": "exitCodes", "repeat": "repeat", "checks": "*check", "pool": "pool", "limits": "limits", "container": "container"},
     "waitFor": {"inputs": "*parameter"},
 }
 """By table and key: the table of the key's maps. `*T` is a map of names to T."""

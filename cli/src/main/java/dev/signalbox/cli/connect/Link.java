@@ -80,13 +80,13 @@ public final class Link implements AutoCloseable {
       Function<SignalboxGrpc.SignalboxBlockingStub, T> call) {
     Duration waited = Duration.ZERO;
     Backoff backoff = new Backoff(BACKOFF_FIRST_MS, BACKOFF_MAX_MS, Math::random);
-    boolean told = false;
+    boolean announced = false;
     int tries = 0;
     while (true) {
       long startedAt = nanoTime.getAsLong();
       try {
         T answer = once(deadline, call);
-        if (told) {
+        if (announced) {
           notices.accept("reconnected");
         }
         return answer;
@@ -105,8 +105,7 @@ public final class Link implements AutoCloseable {
         tries++;
         Duration limit = hasAnswered() ? retryPeriod.after() : retryPeriod.beforeFirst();
         Duration took = Duration.ofNanos(nanoTime.getAsLong() - startedAt);
-        // Count at most the call's deadline against the retry period. Any time beyond that means
-        // this process was suspended, as by Ctrl-Z.
+        // Ignore time beyond the call's deadline: this process was suspended, as by Ctrl-Z.
         waited = waited.plus(took.compareTo(deadline) < 0 ? took : deadline);
         boolean over = tries >= endpoint.servers() && waited.compareTo(limit) >= 0;
         if (over || !Failures.isConnection(e)) {
@@ -115,8 +114,8 @@ public final class Link implements AutoCloseable {
         if (tries % endpoint.servers() != 0) {
           continue; // Try the next server.
         }
-        if (!told && waited.compareTo(endpoint.quietTime()) > 0) {
-          told = true;
+        if (!announced && waited.compareTo(endpoint.quietTime()) > 0) {
+          announced = true;
           announceRetries(e, limit);
         }
         long backoffMs = backoff.nextMs();

@@ -31,6 +31,7 @@ import java.util.TreeSet;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
+// Exempt from file-length: one algorithm, whose steps share its working state.
 /**
  * Decides which results a retry reuses. It simulates the run (the "trial"), ending each task as
  * soon as it would start. A recorded result is reused unless an upstream task runs again. The Raft

@@ -125,6 +125,7 @@ public final class ScheduleDecisions {
   /** Starts the next scheduled run. If there is no capacity for the run, it stays due. */
   private static boolean run(
       Step<? extends ScheduleView> step, Plan plan, RegisteredJob job, boolean released) {
+    // Exempt from method-length: the order of these checks is part of the stored format.
     ScheduleView state = step.state();
     if (plan.schedule().overlap() == Schedule.Overlap.QUEUE && state.plans().isLastRunLive(plan)) {
       return false;

@@ -59,6 +59,10 @@ record CommitImport(ImportExtension.SyncSettings settings) {
         .filter(line -> !line.startsWith("+ "))
         .map(line -> line.replaceFirst("^(\\d+ jobs?) \\(\\d+ new\\)", "$1"))
         .forEach(log);
+    requireDeployable(files, problems);
+  }
+
+  private void requireDeployable(AirflowFiles.Result files, List<Finding> problems) {
     List<String> complete =
         files.jobs().stream()
             .filter(job -> job.status() != AirflowFiles.Status.INVALID)

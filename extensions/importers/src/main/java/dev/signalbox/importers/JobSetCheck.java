@@ -1,13 +1,12 @@
 package dev.signalbox.importers;
 
-import dev.signalbox.core.run.StoredTexts;
 import dev.signalbox.cli.source.ExtendedProblems;
 import dev.signalbox.cli.source.InputFile;
 import dev.signalbox.core.job.Assets;
-import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.registry.JobDefinition;
 import dev.signalbox.core.registry.JobRegistry;
 import dev.signalbox.core.registry.RegisteredJob;
+import dev.signalbox.core.run.StoredTexts;
 import dev.signalbox.jobfile.JobFile.Result.Bad;
 import dev.signalbox.jobfile.JobFile.Result.Good;
 import java.util.ArrayList;

@@ -262,9 +262,9 @@ final class BenchServer implements AutoCloseable {
   private static void killRemainingProcesses(Path directory) {
     processesOf(directory)
         .forEach(
-            keeper -> {
-              keeper.descendants().forEach(ProcessHandle::destroyForcibly);
-              keeper.destroyForcibly();
+            supervisor -> {
+              supervisor.descendants().forEach(ProcessHandle::destroyForcibly);
+              supervisor.destroyForcibly();
             });
   }
 }

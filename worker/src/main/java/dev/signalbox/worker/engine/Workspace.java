@@ -34,6 +34,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
+// Exempt from file-length: its methods share the layout of one attempt's directory.
 /**
  * The files of one attempt on its worker: assets and artifacts before it starts, its own artifacts
  * after it ends. A process uses them in place. Container engines copy them in and out.

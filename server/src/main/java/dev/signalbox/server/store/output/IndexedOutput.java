@@ -61,8 +61,8 @@ final class IndexedOutput {
     }
   }
 
-  @SuppressWarnings(
-      "ThreadPriorityCheck") // Yield explicitly, because file reads never unmount a virtual thread.
+  // Yield explicitly, because file reads never unmount a virtual thread.
+  @SuppressWarnings("ThreadPriorityCheck")
   static void letOthersRun() {
     Thread.yield();
   }

@@ -157,8 +157,7 @@ final class DispatchedCall<A, B> extends SimpleForwardingServerCall<A, B> {
 
       @Override
       public void onComplete() {
-        // If the handler threw, gRPC closed the call without going through close() above, so record
-        // its end here.
+        // Record the end here, because gRPC bypasses close() above if the handler threw.
         call.end(Status.Code.UNKNOWN);
         if (wasInterrupted()) {
           super.onCancel();

@@ -114,8 +114,8 @@ public final class GrpcServer implements AutoCloseable {
     return started;
   }
 
-  @SuppressWarnings(
-      "deprecation") // Older clients, such as Python's, use the deprecated reflection service.
+  // Older clients, such as Python's, use the deprecated reflection service.
+  @SuppressWarnings("deprecation")
   private static OperationTable standardServices(HealthStatusManager health) {
     OperationTable table = new OperationTable();
     for (BindableService service :

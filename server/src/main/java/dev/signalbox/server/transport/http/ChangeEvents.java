@@ -31,8 +31,8 @@ final class ChangeEvents implements Handler.Sink<Changes> {
     this.answers = answers;
   }
 
-  @SuppressWarnings(
-      "unchecked") // The cast is safe, because only ChangeService.Watch has this route.
+  // The cast is safe, because only ChangeService.Watch has this route.
+  @SuppressWarnings("unchecked")
   static Route.Work work(OperationTable.Entry<?, ?> entry, Answers answers) {
     var handler = (Handler.Streaming<WatchChangesRequest, Changes>) entry.handler();
     return (exchange, call, request) ->

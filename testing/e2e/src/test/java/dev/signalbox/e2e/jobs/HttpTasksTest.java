@@ -43,7 +43,7 @@ class HttpTasksTest {
   private final List<String> received = new CopyOnWriteArrayList<>();
 
   @Test
-  void requestsGetValuesAndSecretsUnderThePolicy() throws Exception {
+  void requestsGetValuesAndSecrets() throws Exception {
     HttpServer service =
         HttpServer.create(
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0, "/", this::echo);
@@ -86,9 +86,6 @@ class HttpTasksTest {
           .contains("taskTypes", "\"http\"")
           .doesNotContain("task type");
 
-      server.setPolicy(PolicyRuns.policy("reports", "server").addEngines("sql"));
-      assertThatThrownBy(() -> runs.submit("reports", "a: {http: {url: " + url + "}}"))
-          .hasMessageContaining("uses the engine process");
     } finally {
       service.stop(0);
     }
@@ -103,6 +100,19 @@ class HttpTasksTest {
       var result = server.cli(server.admin, "validate", jobs.toString());
       assertThat(result.exitCode()).as(result.toString()).isZero();
       assertThat(result.out()).contains("ping");
+    }
+  }
+
+  @Test
+  void aPolicyMustAllowProcesses() throws Exception {
+    try (SecuredServer server = SecuredServer.embedded(temp.resolve("data"))) {
+      PolicyRuns runs = new PolicyRuns(server.channel(server.admin));
+      server.setPolicy(PolicyRuns.policy("reports", "server").addEngines("sql"));
+      assertThatThrownBy(
+              () ->
+                  runs.submit(
+                      "reports", "a: {http: {url: 'http://" + server.node.address() + "/'}}"))
+          .hasMessageContaining("uses the engine process");
     }
   }
 

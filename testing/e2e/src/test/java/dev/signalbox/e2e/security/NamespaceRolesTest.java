@@ -65,6 +65,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
+// Exempt from file-length: its cases share one secured server.
 /** Requests that involve more than one namespace. {@link RoleMatrixTest} covers the others. */
 @Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

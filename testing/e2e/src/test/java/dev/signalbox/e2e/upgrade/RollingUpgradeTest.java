@@ -88,8 +88,7 @@ class RollingUpgradeTest {
         assertThat(cli("submit", level3Job).err()).contains("SB-UPGRADE-412");
         assertThat(cli("job", "apply", level3Job).err()).contains("SB-UPGRADE-412");
       } else {
-        // Write Raft log entries with the new build, which the old release must be able to read
-        // after the rollback below.
+        // Write entries with the new build, which the old release must read after the rollback.
         succeeds("run", level3Job);
         succeeds("job", "apply", level3Job);
       }

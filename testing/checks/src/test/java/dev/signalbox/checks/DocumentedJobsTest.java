@@ -1,9 +1,9 @@
-package dev.signalbox.jobfile;
+package dev.signalbox.checks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.signalbox.jobfile.JobFile;
 import dev.signalbox.jobfile.JobFile.Result.Good;
-import dev.signalbox.jobfile.schedule.HolidayFiles;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +16,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that the example job files in the documentation are valid. */
 class DocumentedJobsTest {
+  private static final String HOLIDAYS =
+      "BEGIN:VCALENDAR\nBEGIN:VEVENT\nDTSTART:20261225\nEND:VEVENT\nEND:VCALENDAR\n";
   private static final Pattern BLOCK = Pattern.compile("(?ms)^```yaml\\n(.*?)^```$");
 
   @ParameterizedTest
@@ -25,6 +27,7 @@ class DocumentedJobsTest {
         "docs/getting-started.md",
         "docs/reference/job-file.md",
         "docs/guides/graphs.md",
+        "docs/guides/http.md",
         "docs/guides/identity.md",
         "docs/guides/sql.md",
         "docs/guides/schedules.md",
@@ -43,7 +46,7 @@ class DocumentedJobsTest {
     for (String job : jobs) {
       var defaults =
           new JobFile.Defaults(
-              "f", "/jobs", path -> Map.of(path, HolidayFiles.of("DTSTART:20261225")));
+              "f", "/jobs", path -> Map.of(path, HOLIDAYS.getBytes(StandardCharsets.UTF_8)));
       assertThat(JobFile.parse(job.getBytes(StandardCharsets.UTF_8), defaults))
           .as(job)
           .isInstanceOf(Good.class);
