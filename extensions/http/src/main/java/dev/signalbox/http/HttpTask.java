@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.zip.GZIPInputStream;
 
 /** Sends one HTTP request, and fails unless the response has a 2xx status. */
 public final class HttpTask implements TaskType {
@@ -89,6 +90,10 @@ public final class HttpTask implements TaskType {
   @Override
   public void run(TaskContext context) throws IOException, InterruptedException {
     HttpRequest request = request(context);
+    Optional<Path> file = context.text(SAVE).map(context.directory()::resolve);
+    if (file.filter(Files::isDirectory).isPresent()) {
+      throw new IOException("\"save\" names a directory; add the name of a file");
+    }
     // Messages omit the path and the query, which may contain credentials, as webhook URLs do.
     String subject = request.method() + " " + origin(request.uri());
     int status;
@@ -99,9 +104,10 @@ public final class HttpTask implements TaskType {
             .build()) {
       HttpResponse<InputStream> response = send(client, request);
       status = response.statusCode();
-      try (InputStream body = response.body()) {
+      try (InputStream raw = response.body();
+          InputStream body = decoded(raw, response)) {
         context.set(STATUS, Integer.toString(status));
-        Optional<Path> file = context.text(SAVE).map(context.directory()::resolve);
+
         long bytes =
             file.isPresent() && status / 100 == 2
                 ? save(body, file.get())
@@ -168,6 +174,21 @@ public final class HttpTask implements TaskType {
       request = HttpRequest.newBuilder(request, (_, _) -> sameOrigin).uri(target).build();
     }
     throw new IOException("more than " + REDIRECTS_MAX + " redirects");
+  }
+
+  /** Some servers, such as object stores, compress a response although the request did not ask. */
+  private static InputStream decoded(InputStream raw, HttpResponse<?> response) throws IOException {
+    String encoding = response.headers().firstValue("Content-Encoding").orElse("");
+    if (response.request().method().equals("HEAD") || response.statusCode() == 204) {
+      return raw;
+    }
+    if (encoding.matches("(?i)(x-)?gzip")) {
+      return new GZIPInputStream(raw);
+    }
+    if (encoding.matches("(?i).*(gzip|deflate|compress|br|zstd).*")) {
+      throw new IOException("cannot decode a response with the Content-Encoding " + encoding);
+    }
+    return raw;
   }
 
   private static URI redirect(URI from, String location) throws IOException {

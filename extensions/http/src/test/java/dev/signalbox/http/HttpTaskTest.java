@@ -13,11 +13,13 @@ import java.io.PrintStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -61,6 +63,16 @@ class HttpTaskTest {
                   exchange.getRequestHeaders().getFirst("X-Key"),
                   new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8)));
       String path = exchange.getRequestURI().getPath();
+      if (path.startsWith("/encoded/")) {
+        exchange.getResponseHeaders().add("Content-Encoding", path.split("/", -1)[2]);
+        exchange.sendResponseHeaders(200, 0);
+        var gzip = new GZIPOutputStream(exchange.getResponseBody());
+        gzip.write("text".getBytes(StandardCharsets.UTF_8));
+        if (!path.endsWith("/cut")) {
+          gzip.finish();
+        }
+        return;
+      }
       String location =
           Map.of("/moved", "/away", "/away", url(other, "/"), "/loop", "/loop").get(path);
       if (location != null) {
@@ -105,10 +117,25 @@ class HttpTaskTest {
     assertThat(log.toString(StandardCharsets.UTF_8)).isEqualTo("text");
   }
 
+  @Test
+  void aCompressedResponseIsDecoded() throws Exception {
+    run("/encoded/gzip", Map.of("save", "file"));
+    assertThat(directory.resolve("file")).hasContent("text");
+  }
+
+  @Test
+  void nothingIsSentIfTheFileIsADirectory() throws Exception {
+    Files.createDirectory(directory.resolve("out"));
+    assertThatThrownBy(() -> run("/", Map.of("save", "out"))).hasMessageContaining("a directory");
+    assertThat(received).isEmpty();
+  }
+
   @ParameterizedTest
   @CsvSource({
     "/missing, method, GET, returned 404, 1",
     "/cut, method, GET, before the end of the response, 1",
+    "/encoded/gzip/cut, method, GET, before the end of the response, 1",
+    "/encoded/br, method, GET, cannot decode, 1",
     "/loop, method, GET, more than 10 redirects, 11",
     "/moved, method, post, returned 302, 1",
     "/a b, method, GET, without spaces, 0",

@@ -71,6 +71,9 @@ class TaskTypesTest {
       a: {greet: {who: two words}}                  | must be one word
       a: {greet: {who: [x]}}                        | must be a string
       a: {greet: {who: x, note: {}}}                | "notes"
+      ~a: {greet: {who: '${secrets.s | json}'}}~    | without a filter
+      a: {greet: {who: x, notes: {n: '${secret.s}'}}} | only as ${secrets.NAME}
+      a: {greet: {who: x, notes: {n: [1]}}}         | one text for "n"
       a: {greet: {who: x, notes: y}}                | must be a map
       a: {greet: {who: x, notes: {'${run.id}': y}}} | cannot contain a reference
       a: {greet: {who: '${each}'}}                  | has no "for-each"

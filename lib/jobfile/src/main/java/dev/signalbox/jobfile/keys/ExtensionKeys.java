@@ -13,9 +13,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /** The keys of one task type, derived from its extension's declaration. */
 public final class ExtensionKeys {
+  /** Text that resembles a reference to a secret, but would be passed on unchanged. */
+  private static final Pattern BROKEN_SECRET =
+      Pattern.compile("\\$\\{(?!secrets\\.[\\w.-]+})[{\\s]*secret(s|-files)?\\.");
+
   private final TaskType.Declaration type;
   private final KeyTable<Map<String, String>> table;
   private final Key<TaskSpec, Object> action;
@@ -90,8 +95,7 @@ public final class ExtensionKeys {
       } else if (setting.form() == Setting.Form.MAP) {
         readMap(fields, setting, stored);
       } else {
-        Optional<String> text =
-            fields.value(name, fields.node(name).orElseThrow(), Bounds.VALUE_BYTES_MAX);
+        Optional<String> text = text(fields, name, fields.node(name).orElseThrow());
         text.ifPresent(given -> stored.put(name, given));
         text.filter(given -> !given.contains("${"))
             .flatMap(setting.problem())
@@ -121,10 +125,30 @@ public final class ExtensionKeys {
                   entry.key(),
                   ErrorCode.JOB_INVALID_VALUE,
                   "has the name " + Problems.quote(name) + ", which " + why));
-      String text = fields.value(key, entry.value(), Bounds.VALUE_BYTES_MAX).orElse("");
+      if (!(entry.value() instanceof YamlNode.Scalar)) {
+        fields.report(
+            key,
+            entry.value(),
+            ErrorCode.JOB_WRONG_TYPE,
+            "needs one text for " + Problems.quote(name) + ", not " + entry.value().kind());
+        continue;
+      }
+      String text = text(fields, key, entry.value()).orElse("");
       if (stored.put(setting.keyOf(name), text) != null) {
         Fields.duplicate(fields.problems(), entry.key(), Problems.quote(key));
       }
     }
+  }
+
+  private static Optional<String> text(Fields fields, String key, YamlNode node) {
+    Optional<String> text = fields.value(key, node, Bounds.VALUE_BYTES_MAX);
+    if (text.filter(BROKEN_SECRET.asPredicate()).isPresent()) {
+      fields.report(
+          key,
+          node,
+          ErrorCode.JOB_INVALID_VALUE,
+          "can refer to a secret only as ${secrets.NAME}, without a filter or a default");
+    }
+    return text;
   }
 }

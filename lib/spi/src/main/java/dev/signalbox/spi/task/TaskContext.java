@@ -26,7 +26,7 @@ public record TaskContext(
     return setting.entriesIn(settings);
   }
 
-  /** Sets an output to one line of JSON. It is recorded even if the attempt then fails. */
+  /** Sets an output to one line of JSON. */
   public void set(TaskType.Output output, String json) throws IOException {
     Files.writeString(
         outputsFile,
