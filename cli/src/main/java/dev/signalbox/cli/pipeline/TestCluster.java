@@ -6,6 +6,7 @@ import dev.signalbox.core.alert.AlertChannel;
 import dev.signalbox.core.alert.AlertCommand;
 import dev.signalbox.core.alert.Outbox;
 import dev.signalbox.core.approval.AnswerApproval;
+import dev.signalbox.core.attempt.AssignmentPlanner;
 import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.dataset.Announcement;
 import dev.signalbox.core.dataset.ChangeDatasets;
@@ -331,14 +332,7 @@ final class TestCluster {
     if (state.nextDueMs().orElse(Long.MAX_VALUE) <= nowMs) {
       apply(new ClusterCommand.PassTime());
     }
-    // Assign tasks repeatedly. A task that only waits for a dataset ends as soon as it is assigned
-    // if that dataset is ready, which can make further tasks ready.
-    boolean assigned;
-    do {
-      assigned =
-          apply(new AttemptCommand.FillSlots(List.of(WORKER))) instanceof Decision.Accepted accepted
-              && !accepted.events().isEmpty();
-    } while (assigned && state.placeable());
+    AssignmentPlanner.assignAll(state, new AttemptCommand.FillSlots(List.of(WORKER)), this::apply);
     starting.forEach(key -> apply(new AttemptCommand.ReportStarted(key, nowMs)));
     starting.clear();
   }

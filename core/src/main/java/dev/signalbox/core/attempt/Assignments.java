@@ -20,12 +20,7 @@ import dev.signalbox.core.run.TaskState;
 import dev.signalbox.core.run.WorkerId;
 import dev.signalbox.core.submission.SeparateRuns;
 import dev.signalbox.core.taskstate.TaskStateDecisions;
-import java.util.Comparator;
-import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.function.Supplier;
 
 /** Assigns ready tasks to workers, and starts the kinds of task that need no worker. */
 final class Assignments {
@@ -37,39 +32,52 @@ final class Assignments {
 
   private Assignments() {}
 
-  static Decision fillSlots(Step<? extends AttemptView> step, List<WorkerId> workers) {
-    return fill(step, () -> Placement.next(step.state().readyQueues(), workers));
-  }
-
-  static Decision fillSlotsExcept(Step<? extends AttemptView> step, List<WorkerId> excluded) {
-    Set<WorkerId> skipped = new TreeSet<>(Comparator.comparing(WorkerId::value));
-    skipped.addAll(excluded);
-    return fill(step, () -> Placement.nextExcept(step.state().readyQueues(), skipped));
-  }
-
-  private static Decision fill(
-      Step<? extends AttemptView> step, Supplier<Optional<Placement.Choice>> placement) {
-    if (step.state().rules().limits().chargesRequestIds()) {
+  static Decision fill(Step<? extends AttemptView> step, AttemptCommand.Fill fill) {
+    AttemptView state = step.state();
+    if (state.rules().limits().chargesRequestIds()) {
       // Expire old idempotency keys here, because this command ends every Raft log entry. They
       // would otherwise use up the state's memory limit.
       Requests.expire(step);
     }
-    Optional<Placement.Choice> next = placement.get();
     int waits = 0;
-    while (next.isPresent() && waits < WAITS_MAX) {
-      TaskRef ref = next.get().task();
-      Run run = step.state().run(ref);
-      waits += Requirements.of(run.taskSpec(ref.task())).slot() ? 0 : 1;
-      if (run.task(ref.task()).state() == TaskState.READY) {
-        assign(step, run, ref.task(), next.get().worker().id());
-      } else {
-        // A queued run is represented in the ready queue by its first task, which has been skipped
-        // meanwhile. Start the run without assigning that task, so that its other tasks can start.
-        step.emit(new RunEvent.RunStarted(run.id(), step.state().clockMs()));
+    while (waits < WAITS_MAX) {
+      Optional<Placement.Choice> next =
+          state.placementRules().next(state.readyQueues(), fill.eligible(state.readyQueues()));
+      if (next.isEmpty()) {
+        break;
       }
-      next = placement.get();
+      TaskRef ref = next.get().task();
+      Run run = state.run(ref);
+      waits += Requirements.of(run.taskSpec(ref.task())).slot() ? 0 : 1;
+      start(step, run, ref.task(), next.get().worker().id());
     }
     return step.accepted();
+  }
+
+  static Decision assignPlanned(Step<? extends AttemptView> step, AttemptCommand.AssignTasks plan) {
+    AttemptView state = step.state();
+    for (var each : plan.assignments()) {
+      Run run = state.runs().get(each.task().run());
+      int task = each.task().task();
+      WorkerSlots worker = state.worker(each.worker()).orElse(null);
+      if (run != null
+          && worker != null
+          && task < run.tasks().size()
+          && state.readyQueues().mayStart(run, task, worker)) {
+        start(step, run, task, worker.id());
+      }
+    }
+    return step.accepted();
+  }
+
+  private static void start(Step<? extends AttemptView> step, Run run, int task, WorkerId worker) {
+    if (run.task(task).state() == TaskState.READY) {
+      assign(step, run, task, worker);
+    } else {
+      // A queued run is represented in the ready queue by its first task, which has been skipped
+      // meanwhile. Start the run without assigning that task, so that its other tasks can start.
+      step.emit(new RunEvent.RunStarted(run.id(), step.state().clockMs()));
+    }
   }
 
   static Decision assign(Step<? extends AttemptView> step, AttemptCommand.AssignAttempt assign) {

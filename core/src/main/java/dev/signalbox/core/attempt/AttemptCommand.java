@@ -7,14 +7,19 @@ import dev.signalbox.core.dataset.DatasetReport;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.queue.EligibleWorkers;
+import dev.signalbox.core.queue.PlacementRules;
+import dev.signalbox.core.queue.ReadyQueues;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.ChildTask;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.RunCodec;
 import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.run.TaskRef;
 import dev.signalbox.core.run.WorkerId;
 import dev.signalbox.core.submission.TaskEvent;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -33,14 +38,54 @@ public sealed interface AttemptCommand extends Command {
   }
 
   /**
-   * Assigns ready tasks to the free slots of these workers. The leader ends each log entry with
-   * this command, so that a task starts in the entry that makes it ready.
+   * The leader's placement of competing tasks, in order. The state may have changed since the
+   * leader chose them, so an assignment that is no longer possible is skipped.
    */
-  record FillSlots(List<WorkerId> workers) implements AttemptCommand {
+  record AssignTasks(List<Assignment> assignments) implements AttemptCommand {
+    private static final int TAG = 58;
+
+    public record Assignment(TaskRef task, WorkerId worker) {}
+
+    public AssignTasks {
+      assignments = List.copyOf(assignments);
+    }
+
+    @Override
+    public void write(ByteWriter out) {
+      out.uses(Feature.PLANNED_PLACEMENT)
+          .u8(TAG)
+          .list(
+              assignments,
+              (each, to) ->
+                  to.varint(each.task().run())
+                      .varint(each.task().task())
+                      .string(each.worker().value()));
+    }
+
+    private static Assignment readAssignment(ByteReader in) {
+      return new Assignment(
+          new TaskRef(in.varint(), in.count(Integer.MAX_VALUE)), new WorkerId(in.string()));
+    }
+  }
+
+  /**
+   * Assigns the tasks that {@link PlacementRules} chooses. The leader ends each log entry with this
+   * command, so that such a task starts in the entry that makes it ready.
+   */
+  sealed interface Fill extends AttemptCommand {
+    EligibleWorkers eligible(ReadyQueues readyQueues);
+  }
+
+  record FillSlots(List<WorkerId> workers) implements Fill {
     private static final int TAG = 10;
 
     public FillSlots {
       workers = List.copyOf(workers);
+    }
+
+    @Override
+    public EligibleWorkers eligible(ReadyQueues readyQueues) {
+      return EligibleWorkers.listed(readyQueues, workers);
     }
 
     @Override
@@ -50,11 +95,16 @@ public sealed interface AttemptCommand extends Command {
   }
 
   /** Like {@link FillSlots} for all registered workers except the excluded ones, sorted by id. */
-  record FillSlotsExcept(List<WorkerId> excluded) implements AttemptCommand {
+  record FillSlotsExcept(List<WorkerId> excluded) implements Fill {
     private static final int TAG = 39;
 
     public FillSlotsExcept {
-      excluded = List.copyOf(excluded);
+      excluded = excluded.stream().sorted(Comparator.comparing(WorkerId::value)).toList();
+    }
+
+    @Override
+    public EligibleWorkers eligible(ReadyQueues readyQueues) {
+      return EligibleWorkers.except(readyQueues, excluded);
     }
 
     @Override
@@ -197,6 +247,7 @@ public sealed interface AttemptCommand extends Command {
               in.count(Integer.MAX_VALUE),
               in.count(Integer.MAX_VALUE),
               new WorkerId(in.string()));
+      case AssignTasks.TAG -> new AssignTasks(in.list(AssignTasks::readAssignment));
       case FillSlots.TAG -> new FillSlots(readIds(in));
       case FillSlotsExcept.TAG -> new FillSlotsExcept(readIds(in));
       case ReportWaiting.TAG -> new ReportWaiting(readKey(in), in.string());

@@ -28,8 +28,8 @@ public final class AttemptReports {
   public static Decision decide(Step<? extends AttemptView> step, AttemptCommand command) {
     return switch (command) {
       case AttemptCommand.AssignAttempt c -> Assignments.assign(step, c);
-      case AttemptCommand.FillSlots c -> Assignments.fillSlots(step, c.workers());
-      case AttemptCommand.FillSlotsExcept c -> Assignments.fillSlotsExcept(step, c.excluded());
+      case AttemptCommand.AssignTasks c -> Assignments.assignPlanned(step, c);
+      case AttemptCommand.Fill c -> Assignments.fill(step, c);
       case AttemptCommand.ReportWaiting c -> waiting(step, c.key(), c.why());
       case AttemptCommand.ReportChildren c -> children(step, c);
       case AttemptCommand.ReportStarted c -> started(step, c.key(), c.startedMs());

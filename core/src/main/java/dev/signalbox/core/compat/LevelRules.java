@@ -8,6 +8,7 @@ import dev.signalbox.core.expression.ValueRules;
 import dev.signalbox.core.job.JobRules;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.queue.PlacementRules;
 import dev.signalbox.core.registry.AdmissionRules;
 import dev.signalbox.core.run.FlowRules;
 import dev.signalbox.core.run.RecoveryRules;
@@ -27,7 +28,8 @@ public record LevelRules(
     ScheduleRules schedules,
     ReadinessRules readiness,
     AlertRules alerts,
-    AccessRules access) {
+    AccessRules access,
+    PlacementRules placement) {
   private static final List<ValueRules> VALUES =
       List.of(
           new OldValues.Level1(),
@@ -115,7 +117,8 @@ public record LevelRules(
         choose(SCHEDULES, level),
         choose(READINESS, level),
         choose(ALERTS, level),
-        choose(ACCESS, level));
+        choose(ACCESS, level),
+        level.has(Feature.PLANNED_PLACEMENT) ? new PlacementRules() : new OldPlacement());
   }
 
   private static <T> T choose(List<T> byLevel, FeatureLevel level) {

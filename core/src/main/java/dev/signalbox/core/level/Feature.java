@@ -146,7 +146,8 @@ public enum Feature {
    * behavior.
    */
   JOB_RULES(FeatureLevel.L6, "the job key \"rules\""),
-  TASK_TYPES(FeatureLevel.L6, "the task types of extensions");
+  TASK_TYPES(FeatureLevel.L6, "the task types of extensions"),
+  PLANNED_PLACEMENT(FeatureLevel.L6, "task assignments by the leader");
 
   private final FeatureLevel since;
   private final String description;

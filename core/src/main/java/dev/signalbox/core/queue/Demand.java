@@ -85,6 +85,11 @@ final class Demand {
     return Collections.unmodifiableSortedMap(byQueue);
   }
 
+  boolean contains(QueueKey queueKey, QueuePosition position) {
+    TreeSet<QueuePosition> positions = byQueue.get(queueKey);
+    return positions != null && positions.contains(position);
+  }
+
   void add(QueueKey queueKey, QueuePosition position) {
     byQueue.computeIfAbsent(queueKey, any -> new TreeSet<>()).add(position);
   }

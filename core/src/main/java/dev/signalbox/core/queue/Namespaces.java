@@ -97,6 +97,16 @@ public final class Namespaces {
     }
   }
 
+  /** Returns an action that restores the current fair-share usage. */
+  public Runnable saveShares() {
+    TreeMap<String, Shares> saved = new TreeMap<>(shares);
+    saved.replaceAll((_, usage) -> usage.copy());
+    return () -> {
+      shares.clear();
+      shares.putAll(saved);
+    };
+  }
+
   private void taken(String queue, Run run) {
     if (loads.size() < 2) {
       // No other namespace competes, so there is nothing to track.

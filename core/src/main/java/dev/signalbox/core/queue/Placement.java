@@ -1,13 +1,11 @@
 package dev.signalbox.core.queue;
 
 import dev.signalbox.core.run.TaskRef;
-import dev.signalbox.core.run.WorkerId;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  * Reservations} keep room for large tasks. Tasks without a slot come last, because they do not
  * compete with others. The cost depends on the number of queues, namespaces, workers and distinct
  * task requirements, not of live runs.
+ *
+ * <p>From feature level 6, only the leader runs this heuristic, and the Raft log stores its result.
+ * Lower levels run it during replay: see {@code OldPlacement} before changing its choices.
  */
 public final class Placement {
   public record Choice(QueuePosition position, WorkerSlots worker) {
@@ -43,45 +44,12 @@ public final class Placement {
     }
   }
 
-  /** Finds the best worker for tasks with given requirements, or null if none is available. */
-  private interface Workers {
-    @Nullable WorkerSlots best(Demand demand, Predicate<WorkerSlots> suitable);
-  }
-
   private Placement() {}
 
-  /** Chooses the next assignment among these workers, if any. */
-  public static Optional<Choice> next(ReadyQueues readyQueues, List<WorkerId> workers) {
-    List<WorkerSlots> able = new ArrayList<>(workers.size());
-    for (WorkerId id : workers) {
-      readyQueues.worker(id).filter(readyQueues::takesTasks).ifPresent(able::add);
-    }
-    boolean anyFree = able.stream().anyMatch(worker -> worker.free() > 0);
-    return choose(
-        readyQueues,
-        (demand, suitable) ->
-            (demand.takesSlots() && !anyFree) ? null : best(able, demand, suitable));
-  }
-
-  /**
-   * Chooses the next assignment among all but the excluded workers, breaking ties by id. For a task
-   * that takes a slot, the search stops at the first suitable worker in the ranking.
-   */
-  public static Optional<Choice> nextExcept(ReadyQueues readyQueues, Set<WorkerId> excluded) {
-    Predicate<WorkerSlots> able =
-        worker -> !excluded.contains(worker.id()) && readyQueues.takesTasks(worker);
-    return choose(
-        readyQueues,
-        (demand, suitable) ->
-            demand.takesSlots()
-                ? readyQueues.ranking().first(suitable.and(able))
-                : best(readyQueues.workers().stream().filter(able).toList(), demand, suitable));
-  }
-
-  private static Optional<Choice> choose(ReadyQueues readyQueues, Workers able) {
+  public static Optional<Choice> next(ReadyQueues readyQueues, EligibleWorkers workers) {
     Namespaces namespaces = readyQueues.namespaces();
     Candidate first = null;
-    for (Candidate each : candidates(readyQueues, able)) {
+    for (Candidate each : candidates(readyQueues, workers)) {
       Candidate atSlots =
           new Candidate(
               each.queueKey(),
@@ -90,13 +58,14 @@ public final class Placement {
               each.claims());
       first = atSlots.before(first) ? atSlots : first;
     }
-    return first == null ? waits(readyQueues, able) : Optional.of(first.choice());
+    return first == null ? waits(readyQueues, workers) : Optional.of(first.choice());
   }
 
   /** The next run of each queue that has room, and the next task of each namespace. */
-  private static Collection<Candidate> candidates(ReadyQueues readyQueues, Workers able) {
+  private static Collection<Candidate> candidates(
+      ReadyQueues readyQueues, EligibleWorkers workers) {
     TreeMap<Demand.QueueKey, Candidate> next = new TreeMap<>();
-    for (Candidate one : withinPools(readyQueues, heads(readyQueues, able))) {
+    for (Candidate one : withinPools(readyQueues, heads(readyQueues, workers))) {
       Demand.QueueKey want =
           one.queueKey().begun() ? one.queueKey() : new Demand.QueueKey(one.queueKey().queue(), "");
       next.merge(want, one, (before, now) -> now.before(before) ? now : before);
@@ -105,14 +74,14 @@ public final class Placement {
   }
 
   /** The head of each ready queue that could start now, ignoring competition for pools. */
-  private static List<Candidate> heads(ReadyQueues readyQueues, Workers able) {
+  private static List<Candidate> heads(ReadyQueues readyQueues, EligibleWorkers workers) {
     List<Candidate> heads = new ArrayList<>(2);
     Reservations reservations = null;
     for (Demand demand : readyQueues.demands()) {
       WorkerSlots worker =
           demand.isEmpty() || !demand.isEligible(readyQueues.pools())
               ? null
-              : able.best(demand, demand::fits);
+              : workers.leastBusy(demand, demand::fits);
       if (worker == null) {
         continue;
       }
@@ -126,7 +95,7 @@ public final class Placement {
         Predicate<WorkerSlots> unreserved = each -> reserved.holderOf(each, head).isEmpty();
         WorkerSlots own =
             hasRoom && reserved.holderOfLimit(head).isEmpty()
-                ? forNamespace(readyQueues, able, head, worker, unreserved)
+                ? forNamespace(readyQueues, workers, head, worker, unreserved)
                 : null;
         if (own != null) {
           heads.add(
@@ -144,7 +113,7 @@ public final class Placement {
   /** Returns {@code best} if the task's namespace may use it, or else another worker or null. */
   private static @Nullable WorkerSlots forNamespace(
       ReadyQueues readyQueues,
-      Workers able,
+      EligibleWorkers workers,
       Reservations.Head head,
       WorkerSlots best,
       Predicate<WorkerSlots> unreserved) {
@@ -158,7 +127,7 @@ public final class Placement {
             demand.fits(worker)
                 && readyQueues.mayUse(queueKey.namespace(), demand.asked(), worker)
                 && unreserved.test(worker);
-    return suitable.test(best) ? best : able.best(demand, suitable);
+    return suitable.test(best) ? best : workers.leastBusy(demand, suitable);
   }
 
   /**
@@ -194,10 +163,10 @@ public final class Placement {
    * Chooses the next task that needs no worker slot, such as a timer or an approval, and its
    * worker.
    */
-  private static Optional<Choice> waits(ReadyQueues readyQueues, Workers able) {
+  private static Optional<Choice> waits(ReadyQueues readyQueues, EligibleWorkers workers) {
     Choice next = null;
     for (Demand demand : readyQueues.demands()) {
-      WorkerSlots worker = demand.takesSlots() ? null : able.best(demand, demand::metBy);
+      WorkerSlots worker = demand.takesSlots() ? null : workers.leastBusy(demand, demand::metBy);
       if (worker == null) {
         continue;
       }
@@ -205,29 +174,11 @@ public final class Placement {
         QueuePosition first = waiting.getValue().first();
         if (waiting.getKey().begun() && (next == null || first.compareTo(next.position()) < 0)) {
           var head = new Reservations.Head(demand, waiting.getKey(), first);
-          WorkerSlots own = forNamespace(readyQueues, able, head, worker, _ -> true);
+          WorkerSlots own = forNamespace(readyQueues, workers, head, worker, _ -> true);
           next = own == null ? next : new Choice(first, own);
         }
       }
     }
     return Optional.ofNullable(next);
-  }
-
-  private static @Nullable WorkerSlots best(
-      List<WorkerSlots> able, Demand demand, Predicate<WorkerSlots> suitable) {
-    WorkerSlots best = null;
-    for (WorkerSlots worker : able) {
-      if ((worker.free() > 0 || !demand.takesSlots())
-          && (best == null || room(worker, demand) > room(best, demand))
-          && suitable.test(worker)) {
-        best = worker;
-      }
-    }
-    return best;
-  }
-
-  /** Scores a worker by its free slots or, for tasks without a slot, by the fewest attempts. */
-  private static int room(WorkerSlots worker, Demand demand) {
-    return demand.takesSlots() ? worker.free() : -worker.held().size();
   }
 }

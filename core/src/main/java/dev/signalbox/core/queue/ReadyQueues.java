@@ -183,6 +183,32 @@ public final class ReadyQueues {
         && worker.fits(asked.onWorker());
   }
 
+  /** Whether the task is waiting, and can start on the worker without exceeding any limit. */
+  public boolean mayStart(Run run, int task, WorkerSlots worker) {
+    Demand demand = demands.get(Requirements.of(run, task));
+    var key =
+        new Demand.QueueKey(
+            run.state() == RunState.QUEUED ? run.spec().queue() : "", Quotas.namespaceOf(run));
+    return demand != null
+        && demand.contains(key, position(run, task))
+        && isWithinLimits(demand, key)
+        && suits(worker, demand, key);
+  }
+
+  /** Whether the run queue, the pools and the quotas have room for one of these tasks. */
+  boolean isWithinLimits(Demand demand, Demand.QueueKey key) {
+    return (key.begun() || hasRoom(key.queue()))
+        && demand.claims().stream().allMatch(pools::hasRoom)
+        && quotas.lacksForTask(key.namespace(), demand.asked()).isEmpty();
+  }
+
+  boolean suits(WorkerSlots worker, Demand demand, Demand.QueueKey key) {
+    return takesTasks(worker)
+        && (worker.free() > 0 || !demand.takesSlots())
+        && demand.fits(worker)
+        && mayUse(key.namespace(), demand.asked(), worker);
+  }
+
   boolean mayUse(String namespace, Requirements asked, WorkerSlots worker) {
     return quotas.access().obstacle(asked.namespace(namespace), asked.engine(), worker).isEmpty();
   }

@@ -44,4 +44,10 @@ final class Shares {
   void restore(String namespace, long far) {
     ahead.put(namespace, far);
   }
+
+  Shares copy() {
+    Shares copy = new Shares();
+    copy.ahead.putAll(ahead);
+    return copy;
+  }
 }

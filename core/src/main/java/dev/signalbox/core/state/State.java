@@ -31,7 +31,9 @@ import dev.signalbox.core.note.RunNotes;
 import dev.signalbox.core.openlineage.LineageOutbox;
 import dev.signalbox.core.openlineage.LineageOutboxChanged;
 import dev.signalbox.core.openlineage.LineageView;
+import dev.signalbox.core.queue.EligibleWorkers;
 import dev.signalbox.core.queue.Placement;
+import dev.signalbox.core.queue.PlacementRules;
 import dev.signalbox.core.queue.QueueEvent;
 import dev.signalbox.core.queue.ReadyQueues;
 import dev.signalbox.core.registry.AdmissionRules;
@@ -170,6 +172,11 @@ public final class State implements AttemptView, LineageView, SettingView {
   }
 
   @Override
+  public PlacementRules placementRules() {
+    return LevelRules.at(level()).placement();
+  }
+
+  @Override
   public AccessRules accessRules() {
     return LevelRules.at(level()).access();
   }
@@ -283,7 +290,7 @@ public final class State implements AttemptView, LineageView, SettingView {
 
   /** Whether a ready task fits on some worker, if no worker is excluded. */
   public boolean placeable() {
-    return Placement.nextExcept(readyQueues, Set.of()).isPresent();
+    return Placement.next(readyQueues, EligibleWorkers.except(readyQueues, List.of())).isPresent();
   }
 
   /** The next deadline, on the clock of the log's timestamps. */

@@ -48,6 +48,7 @@ import dev.signalbox.core.run.RunCodec;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.StopCause;
 import dev.signalbox.core.run.Submission;
+import dev.signalbox.core.run.TaskRef;
 import dev.signalbox.core.run.TaskState;
 import dev.signalbox.core.run.WorkerId;
 import dev.signalbox.core.schedule.Backfill;
@@ -391,6 +392,10 @@ final class DiskFormatSamples {
     all.put("RaiseLevel", new ClusterCommand.RaiseLevel(FeatureLevel.L3));
     all.put("DrainWorker", new QueueCommand.DrainWorker(WORKER, true));
     all.put("FillSlotsExcept", new AttemptCommand.FillSlotsExcept(List.of(WORKER)));
+    all.put(
+        "AssignTasks",
+        new AttemptCommand.AssignTasks(
+            List.of(new AttemptCommand.AssignTasks.Assignment(new TaskRef(300, 1), WORKER))));
     all.put("SetLease", new QueueCommand.SetLease(30_000));
     all.put("ReportServer", new AlertCommand.ReportServer("n1", true, "why"));
     var holder =

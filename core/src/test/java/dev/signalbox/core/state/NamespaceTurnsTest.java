@@ -115,8 +115,8 @@ class NamespaceTurnsTest {
     submit(4, "b/job");
     assertThat(order(1)).isEqualTo("a");
     Decision next =
-        StateBytes.read(StateBytes.of(story.state))
-            .apply(99, story.nowMs, new AttemptCommand.FillSlots(List.of(Story.WORKER)));
+        new Story(StateBytes.read(StateBytes.of(story.state)))
+            .apply(new AttemptCommand.FillSlots(List.of(Story.WORKER)));
     assertThat(next).isEqualTo(story.accept(new AttemptCommand.FillSlots(List.of(Story.WORKER))));
     assertThat(story.run(new RunId(5)).state()).isEqualTo(RunState.RUNNING);
   }

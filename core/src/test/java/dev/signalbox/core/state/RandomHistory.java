@@ -3,6 +3,7 @@ package dev.signalbox.core.state;
 import dev.signalbox.core.access.SharedValue;
 import dev.signalbox.core.access.ValueCommand;
 import dev.signalbox.core.alert.AlertCommand;
+import dev.signalbox.core.attempt.AssignmentPlanner;
 import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.JobSpec;
@@ -279,7 +280,8 @@ final class RandomHistory {
 
   private Command assign() {
     if (random.nextInt(4) == 0) {
-      return new AttemptCommand.FillSlots(List.of(anyWorker(), anyWorker()));
+      var fill = new AttemptCommand.FillSlots(List.of(anyWorker(), anyWorker()));
+      return AssignmentPlanner.plan(state, fill).<Command>map(plan -> plan).orElse(fill);
     }
     if (!state.readyQueues().ready().isEmpty() && random.nextBoolean()) {
       QueuePosition place = state.readyQueues().ready().first();

@@ -1,5 +1,6 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.attempt.AssignmentPlanner;
 import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.JobSpec;
@@ -49,7 +50,11 @@ final class Story {
   }
 
   Story(FeatureLevel level) {
-    state = new State(level);
+    this(new State(level));
+  }
+
+  Story(State state) {
+    this.state = state;
   }
 
   static Story withSlots(int slots) {
@@ -77,7 +82,25 @@ final class Story {
     };
   }
 
+  /** Applies a command. A fill command is followed by the leader's assignments, in one decision. */
   Decision apply(Command command) {
+    if (!(command instanceof AttemptCommand.Fill fill)) {
+      return applyAlone(command);
+    }
+    var all = new Decision.Accepted(new ArrayList<>(), new ArrayList<>(), null, new ArrayList<>());
+    AssignmentPlanner.assignAll(
+        state,
+        fill,
+        each -> {
+          var one = (Decision.Accepted) applyAlone(each);
+          all.events().addAll(one.events());
+          all.effects().addAll(one.effects());
+          all.ended().addAll(one.ended());
+        });
+    return all;
+  }
+
+  Decision applyAlone(Command command) {
     index++;
     Scenarios.record(state, index, new Entry(nowMs, List.of(command)), false);
     Decision decision = state.apply(index, nowMs, command);

@@ -2,11 +2,13 @@ package dev.signalbox.core.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.signalbox.core.attempt.AssignmentPlanner;
 import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.RetryPolicy;
 import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.core.reason.Reason;
 import dev.signalbox.core.run.AttemptState;
@@ -31,7 +33,11 @@ class WaitForTest {
   }
 
   private void place() {
-    story.accept(new AttemptCommand.FillSlots(List.of(Story.WORKER, OTHER)));
+    var fill = new AttemptCommand.FillSlots(List.of(Story.WORKER, OTHER));
+    if (story.applyAlone(fill) instanceof Decision.Accepted accepted
+        && accepted.events().isEmpty()) {
+      AssignmentPlanner.plan(story.state, fill).ifPresent(story::accept);
+    }
   }
 
   @Test
@@ -58,7 +64,9 @@ class WaitForTest {
     RunId works = story.submit(Story.task("a"));
     place();
     assertThat(story.run(works).state()).isEqualTo(RunState.RUNNING);
-    assertThat(story.run(waits).tasks().running()).as("an entry has its bounds").isEqualTo(2_000);
+    assertThat(story.run(waits).tasks().running())
+        .as("two entries of 1,000 tasks, less the other run's")
+        .isEqualTo(1_999);
     while (story.state.placeable()) {
       place();
     }

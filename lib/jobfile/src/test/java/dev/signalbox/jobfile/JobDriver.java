@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.access.SharedValue;
 import dev.signalbox.core.access.ValueCommand;
+import dev.signalbox.core.attempt.AssignmentPlanner;
 import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.expression.ExpressionException;
 import dev.signalbox.core.expression.ValueNames;
@@ -91,7 +92,8 @@ final class JobDriver {
 
   Decision apply(Command command) {
     Decision decision = applyOne(command);
-    applyOne(new AttemptCommand.FillSlots(List.of(WORKER)));
+    AssignmentPlanner.assignAll(
+        state, new AttemptCommand.FillSlots(List.of(WORKER)), this::applyOne);
     try {
       var bytes = new ByteArrayOutputStream();
       StateCodec.copy(state).write(bytes);

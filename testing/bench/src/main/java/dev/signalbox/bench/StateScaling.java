@@ -1,5 +1,6 @@
 package dev.signalbox.bench;
 
+import dev.signalbox.core.attempt.AssignmentPlanner;
 import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.FanOut;
@@ -101,7 +102,7 @@ final class StateScaling {
   }
 
   private void complete(RunId id, int task) {
-    apply(new AttemptCommand.FillSlots(List.of(WORKER)));
+    AssignmentPlanner.assignAll(state, new AttemptCommand.FillSlots(List.of(WORKER)), this::apply);
     Run run = state.run(id).orElseThrow();
     AttemptKey key = run.key(task, run.task(task).last().orElseThrow());
     apply(new AttemptCommand.ReportStarted(key, 1));

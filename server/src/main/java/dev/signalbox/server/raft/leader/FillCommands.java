@@ -2,10 +2,8 @@ package dev.signalbox.server.raft.leader;
 
 import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.level.Feature;
-import dev.signalbox.core.machine.Command;
 import dev.signalbox.core.run.WorkerId;
 import dev.signalbox.core.state.State;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -30,7 +28,7 @@ final class FillCommands {
   private final Set<WorkerId> registering = new HashSet<>();
 
   private List<WorkerId> working;
-  private volatile Command current;
+  private volatile AttemptCommand.Fill current;
 
   FillCommands(State state, WorkerId own) {
     this.state = state;
@@ -39,7 +37,7 @@ final class FillCommands {
   }
 
   /** The task assignment command for the next log entry. May be called by any thread. */
-  Command current() {
+  AttemptCommand.Fill current() {
     return current;
   }
 
@@ -51,9 +49,7 @@ final class FillCommands {
       state.workers().forEach(worker -> excluded.add(worker.id()));
       chosen.forEach(excluded::remove);
       if (excluded.size() < chosen.size()) {
-        current =
-            new AttemptCommand.FillSlotsExcept(
-                excluded.stream().sorted(Comparator.comparing(WorkerId::value)).toList());
+        current = new AttemptCommand.FillSlotsExcept(List.copyOf(excluded));
         return;
       }
     }

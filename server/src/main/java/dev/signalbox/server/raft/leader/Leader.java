@@ -1,5 +1,6 @@
 package dev.signalbox.server.raft.leader;
 
+import dev.signalbox.core.attempt.AssignmentPlanner;
 import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.dataset.ChangeDatasets;
 import dev.signalbox.core.dataset.DatasetRequest;
@@ -79,6 +80,7 @@ public final class Leader {
   private boolean settingClock;
   private boolean settingLease;
   private boolean filling;
+  private boolean assigning;
   private boolean configured;
 
   /** The jobs whose next scheduled times are proposed but not yet applied. */
@@ -138,7 +140,11 @@ public final class Leader {
       }
       case ClusterCommand.SetClock set -> settingClock = false;
       case QueueCommand.SetLease set -> settingLease = false;
-      case AttemptCommand.FillSlots _, AttemptCommand.FillSlotsExcept _ -> filling = false;
+      case AttemptCommand.Fill _ -> {
+        filling = false;
+        assign();
+      }
+      case AttemptCommand.AssignTasks _ -> assigning = false;
       case AttemptCommand.LoseWorker loss -> losing.remove(loss.worker());
       case QueueCommand.RegisterWorker worker -> fillCommands.registered(worker.worker());
       case ScheduleCommand.PlanTicks plan -> finding.remove(plan.job());
@@ -194,7 +200,8 @@ public final class Leader {
    */
   public void lost(Command command) {
     switch (command) {
-      case AttemptCommand.FillSlots _, AttemptCommand.FillSlotsExcept _ -> filling = false;
+      case AttemptCommand.Fill _ -> filling = false;
+      case AttemptCommand.AssignTasks _ -> assigning = false;
       case ClusterCommand.PassTime passed -> timePasses = false;
       case ClusterCommand.SetClock set -> settingClock = false;
       case QueueCommand.SetLease set -> settingLease = false;
@@ -322,9 +329,18 @@ public final class Leader {
 
   /** Assigns ready tasks that no log entry has assigned, for example because the disk was full. */
   private void fill() {
-    if (!filling && proposer.accepting() && state.placeable()) {
+    if (!filling && !assigning && proposer.accepting() && state.placeable()) {
       filling = true;
       propose(fillCommands.current());
+    }
+  }
+
+  /** Proposes the placement of competing tasks, unless the previous one is still in flight. */
+  private void assign() {
+    if (!assigning && proposer.accepting()) {
+      var plan = AssignmentPlanner.plan(state, fillCommands.current());
+      assigning = plan.isPresent();
+      plan.ifPresent(this::propose);
     }
   }
 
