@@ -18,10 +18,7 @@ import java.util.TreeMap;
 public final class Bindings {
   private Bindings() {}
 
-  /**
-   * Applies the namespace's variables and data sources to the tasks from index {@code from} on.
-   * Returns the same object if none changes.
-   */
+  /** Binds the tasks from index {@code from} on. Returns the same object if none changes. */
   public static JobSpec apply(
       JobSpec job, int from, Map<String, String> params, SharedValues values, ValueRules rules) {
     if (!rules.bindsToNamespace()) {
@@ -50,7 +47,6 @@ public final class Bindings {
     return job.withTasks(tasks);
   }
 
-  /** Applies the namespace's variables and data sources to all tasks of a new run. */
   public static Run apply(Run run, SharedValues values, ValueRules rules) {
     JobSpec bound = apply(run.spec(), 0, run.submission().params(), values, rules);
     return bound.equals(run.spec()) ? run : run.with(bound);

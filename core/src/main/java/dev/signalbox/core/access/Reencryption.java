@@ -19,7 +19,6 @@ public final class Reencryption {
             .anyMatch(line -> SecretSeal.generation(ciphertext(line)) < generation);
   }
 
-  /** Returns the value's stored text, with each ciphertext re-encrypted. */
   public static String text(SharedValue value, UnaryOperator<String> reencrypt) {
     return value
         .text()

@@ -75,10 +75,10 @@ public final class RetiredSecrets {
           fences
               .getOrDefault(name, new TreeSet<>())
               .forEach(fence -> needed.addAll(heldSince(fence, lines)));
-          String kept =
+          String retained =
               lines.stream().filter(needed::contains).distinct().collect(Collectors.joining("\n"));
-          if (!kept.equals(String.join("\n", lines(values, name)))) {
-            changes.add(new SharedValue(Kind.RETIRED_SECRET, name, kept, "", 0));
+          if (!retained.equals(String.join("\n", lines(values, name)))) {
+            changes.add(new SharedValue(Kind.RETIRED_SECRET, name, retained, "", 0));
           }
         });
     return changes;
@@ -99,10 +99,7 @@ public final class RetiredSecrets {
     return fences;
   }
 
-  /**
-   * The fencing token of the attempt that started the task's process or pod, if that may still be
-   * running.
-   */
+  /** The fencing token under which the task's process or pod started, if it may still run. */
   private static OptionalLong firstFence(Task task) {
     if (task.live().isEmpty() && task.last().filter(Adoption::isHandedOver).isEmpty()) {
       return OptionalLong.empty();

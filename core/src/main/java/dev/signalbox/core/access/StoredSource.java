@@ -36,7 +36,6 @@ public record StoredSource(String url, String user, String passwordSecret, boole
         .url();
   }
 
-  /** Encodes the fields for storage, one per line. */
   public String text() {
     return String.join("\n", url, user, passwordSecret, Boolean.toString(byClusterAdmin));
   }

@@ -35,9 +35,7 @@ public record TaskSecrets(
     String namespace, Map<String, String> values, SourceLogin source, SourceLogin target) {
   public static final TaskSecrets NONE = new TaskSecrets(FullName.DEFAULT, Map.of());
 
-  /**
-   * The limit on one task's secrets. Linux allows 2 MiB for a process's environment and arguments.
-   */
+  /** Per task. Linux allows 2 MiB for a process's environment and arguments. */
   public static final int BYTES_MAX = 512 * 1024;
 
   /** Marks the keys of former values. No secret's name can contain it. */
@@ -122,9 +120,7 @@ public record TaskSecrets(
         "secret " + fullName + " does not exist; set it with: signalbox secret set " + fullName);
   }
 
-  /**
-   * The secrets that are in external stores, by name. Valid only before the values are decrypted.
-   */
+  /** The secrets in external stores, by name. Valid only before the values are decrypted. */
   public Map<String, SecretLocation> locations() {
     Map<String, SecretLocation> all = new TreeMap<>();
     values.forEach(

@@ -22,10 +22,7 @@ public final class TaskVariables {
   /** In {@code reads-vars} and {@code sets-vars}, stands for every variable of the namespace. */
   public static final String ALL = "*";
 
-  /**
-   * The name of the task output that holds a JSON object of new values. A null deletes its
-   * variable.
-   */
+  /** The task output that holds a JSON object of new values. A null deletes its variable. */
   public static final String OUTPUT = "signalbox_vars";
 
   private TaskVariables() {}

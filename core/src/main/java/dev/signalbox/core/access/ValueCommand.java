@@ -10,11 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Changes of secrets, variables and data sources. */
 public sealed interface ValueCommand extends Command {
-  /**
-   * Sets or deletes a value of a namespace.
-   *
-   * @param text encrypted for a secret; null deletes the value
-   */
+  /** Sets a value, or deletes it if {@code text} is null. A secret's text is encrypted. */
   record ShareValue(SharedValue.Kind kind, String name, @Nullable String text, String author)
       implements ValueCommand {
     private static final int TAG = 21;
@@ -40,11 +36,7 @@ public sealed interface ValueCommand extends Command {
     }
   }
 
-  /**
-   * Replaces the ciphertext of a secret, or of its former values, after a key rotation.
-   *
-   * @param version the version that was read; if the value has changed since, nothing happens
-   */
+  /** Replaces a ciphertext after a key rotation, unless the value's version has changed. */
   record ReencryptValue(SharedValue.Kind kind, String name, String version, String text)
       implements ValueCommand {
     private static final int TAG = 38;
@@ -55,7 +47,6 @@ public sealed interface ValueCommand extends Command {
     }
   }
 
-  /** Decodes the command with this type tag, or returns null if it is not a ValueCommand. */
   static @Nullable Command read(int tag, ByteReader in) {
     return switch (tag) {
       case ShareValue.TAG, ShareValue.DELETE -> readValue(in, tag == ShareValue.DELETE);

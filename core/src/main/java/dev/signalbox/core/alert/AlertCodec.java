@@ -30,11 +30,7 @@ public final class AlertCodec {
   }
 
   public static List<AlertChannel> readChannels(ByteReader in) {
-    List<AlertChannel> channels = new ArrayList<>();
-    for (int count = in.count(in.remaining()); count > 0; count--) {
-      channels.add(readChannel(in));
-    }
-    return channels;
+    return in.list(AlertCodec::readChannel);
   }
 
   private static void write(AlertChannel channel, ByteWriter out) {
@@ -116,7 +112,6 @@ public final class AlertCodec {
     out.varint(failing.runs()).varint(failing.toldMs());
   }
 
-  /** Decodes the alert state from its encoded outboxes and failing jobs. */
   public static Alerts read(Collection<byte[]> outboxes, Collection<byte[]> failing) {
     try {
       return Alerts.restored(

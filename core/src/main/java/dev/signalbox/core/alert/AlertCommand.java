@@ -52,7 +52,6 @@ public sealed interface AlertCommand extends Command {
     }
   }
 
-  /** Decodes the command with this type tag, or returns null if it is not an AlertCommand. */
   static @Nullable Command read(int tag, ByteReader in) {
     return switch (tag) {
       case ConfigureAlerts.TAG -> new ConfigureAlerts(AlertCodec.readChannels(in));

@@ -38,9 +38,7 @@ public final class Alerts {
 
   private static final int DETAIL_CHARS_MAX = 500;
 
-  /**
-   * An approval's detail is longer, because it has the question and the command that answers it.
-   */
+  /** Longer, because it includes the question and the command that answers it. */
   private static final int APPROVAL_CHARS_MAX = 2_000;
 
   /**
@@ -88,7 +86,6 @@ public final class Alerts {
     return first;
   }
 
-  // ---- state transitions ----
 
   /** Replaces the channels. Those that remain keep their pending messages. */
   public Alerts configured(List<AlertChannel> channels) {
@@ -126,11 +123,7 @@ public final class Alerts {
     return groups;
   }
 
-  /**
-   * Records the end of a run that will not be retried.
-   *
-   * @param nowMs the current log entry's time
-   */
+  /** Records the end of a run that will not be retried. {@code nowMs} is log entry time. */
   public Alerts ended(Run run, JobRegistry jobs, long nowMs, AlertRules rules) {
     if (outboxes.isEmpty() || run.state() == RunState.CANCELLED) {
       return this;
@@ -138,18 +131,18 @@ public final class Alerts {
     boolean failed = run.state() == RunState.FAILED;
     if (run.submission().origin().version() == 0) {
       AlertEvent event = failed ? AlertEvent.FAILURE : AlertEvent.SUCCESS;
-      return ofNoJob(incident(event, run, run.message()), nowMs);
+      return ofUnregisteredJob(incident(event, run, run.message()), nowMs);
     }
     Optional<RegisteredJob> job = jobs.get(run.spec().name());
     if (job.isEmpty()) {
       // The job was deleted or renamed during the run, so its alert settings are gone. Report only
       // a failure, to the channels that subscribe to its namespace.
       return failed
-          ? told(List.of(incident(AlertEvent.FAILURE, run, run.message())), null, nowMs)
+          ? enqueue(List.of(incident(AlertEvent.FAILURE, run, run.message())), null, nowMs)
           : this;
     }
-    Failing alone = rules.failureOf(run);
-    return failed ? failed(run, alone, job.get(), nowMs) : well(run, alone, job.get(), nowMs);
+    Failing newStreak = rules.failureOf(run);
+    return failed ? failed(run, newStreak, job.get(), nowMs) : succeeded(run, newStreak, job.get(), nowMs);
   }
 
   /**
@@ -170,14 +163,14 @@ public final class Alerts {
   public Alerts late(Run run, JobRegistry jobs, long nowMs, long clockMs) {
     Incident late = incident(AlertEvent.LATE, run, clockMs, run.message());
     if (run.submission().origin().version() == 0) {
-      return ofNoJob(late, nowMs);
+      return ofUnregisteredJob(late, nowMs);
     }
-    return jobs.get(run.spec().name()).map(job -> told(List.of(late), job, nowMs)).orElse(this);
+    return jobs.get(run.spec().name()).map(job -> enqueue(List.of(late), job, nowMs)).orElse(this);
   }
 
   /** Records that a scheduled run is late although it has not been created yet. */
   public Alerts late(RegisteredJob job, String why, long nowMs, long clockMs) {
-    return told(List.of(new Incident(AlertEvent.LATE, job.name(), 0, clockMs, why)), job, nowMs);
+    return enqueue(List.of(new Incident(AlertEvent.LATE, job.name(), 0, clockMs, why)), job, nowMs);
   }
 
   /**
@@ -188,13 +181,13 @@ public final class Alerts {
   public Alerts approval(Run run, String detail, JobRegistry jobs, long nowMs, long clockMs) {
     Incident open = incident(AlertEvent.APPROVAL, run, clockMs, detail);
     return run.submission().origin().version() == 0
-        ? ofNoJob(open, nowMs)
-        : told(List.of(open), jobs.get(run.spec().name()).orElse(null), nowMs);
+        ? ofUnregisteredJob(open, nowMs)
+        : enqueue(List.of(open), jobs.get(run.spec().name()).orElse(null), nowMs);
   }
 
   /** Records an incident about a job that concerns none of its runs. */
   public Alerts about(RegisteredJob job, Incident incident, long nowMs) {
-    return told(List.of(incident), job, nowMs);
+    return enqueue(List.of(incident), job, nowMs);
   }
 
   public int failingCount() {
@@ -219,22 +212,22 @@ public final class Alerts {
             : down.remove(incident.server());
     return changed && !outboxes.isEmpty()
         ? withServersDown(List.copyOf(down))
-            .told(box -> box.channel().wantsOfServers(incident.event()) ? incident : null, nowMs)
+            .enqueue(box -> box.channel().wantsOfServers(incident.event()) ? incident : null, nowMs)
         : this;
   }
 
   /** Reports a run of an unregistered job to the channels that have {@code everyRun} set. */
-  private Alerts ofNoJob(Incident incident, long nowMs) {
-    return told(
+  private Alerts ofUnregisteredJob(Incident incident, long nowMs) {
+    return enqueue(
         box ->
             box.channel().everyRun() && incident.event().isIn(box.channel().on()) ? incident : null,
         nowMs);
   }
 
-  private Alerts failed(Run run, Failing alone, RegisteredJob job, long nowMs) {
-    @Nullable Failing before = failing.get(alone.name());
-    Failing now = before == null ? alone : before.again(run.endedMs(), alone.tick());
-    List<Failing> others = before == null ? groups(alone.job()) : List.of();
+  private Alerts failed(Run run, Failing newStreak, RegisteredJob job, long nowMs) {
+    @Nullable Failing before = failing.get(newStreak.name());
+    Failing now = before == null ? newStreak : before.again(run.endedMs(), newStreak.tick());
+    List<Failing> others = before == null ? groups(newStreak.job()) : List.of();
     List<String> forgotten =
         others.size() < GROUPS_MAX
             ? List.of()
@@ -249,16 +242,16 @@ public final class Alerts {
             ? ""
             : " (failed %d times since %s)"
                 .formatted(now.runs(), Instant.ofEpochMilli(now.sinceMs()));
-    return after.told(
+    return after.enqueue(
         List.of(incident(AlertEvent.FAILURE, run, run.message() + since)), job, nowMs);
   }
 
-  private Alerts well(Run run, Failing alone, RegisteredJob job, long nowMs) {
+  private Alerts succeeded(Run run, Failing newStreak, RegisteredJob job, long nowMs) {
     Incident success = incident(AlertEvent.SUCCESS, run, "");
     List<Failing> ended =
-        groups(alone.job()).stream().filter(each -> recovers(run, alone, each)).toList();
+        groups(newStreak.job()).stream().filter(each -> recovers(run, newStreak, each)).toList();
     if (ended.isEmpty()) {
-      return told(List.of(success), job, nowMs);
+      return enqueue(List.of(success), job, nowMs);
     }
     Failing before = ended.getFirst();
     String detail =
@@ -267,7 +260,7 @@ public final class Alerts {
             outboxes,
             failing.with(Map.of(), ended.stream().map(Failing::name).toList()),
             serversDown)
-        .told(List.of(incident(AlertEvent.RECOVERY, run, detail), success), job, nowMs);
+        .enqueue(List.of(incident(AlertEvent.RECOVERY, run, detail), success), job, nowMs);
   }
 
   /**
@@ -276,17 +269,17 @@ public final class Alerts {
    * backfill, the run must instead be for the scheduled time that failed last. A backfill's streak
    * of several failures never ends this way.
    */
-  private static boolean recovers(Run run, Failing alone, Failing before) {
+  private static boolean recovers(Run run, Failing newStreak, Failing before) {
     if (!run.submission().origin().countsForJob() || run.createdMs() < before.sinceMs()) {
       return false;
     }
-    boolean sameTick = !alone.tick().isEmpty() && alone.tick().equals(before.tick());
+    boolean sameTick = !newStreak.tick().isEmpty() && newStreak.tick().equals(before.tick());
     if (before.group().startsWith(BACKFILL)) {
       return sameTick && before.runs() == 1;
     }
     return run.submission().cause() == Cause.BACKFILL
         ? sameTick
-        : before.group().equals(alone.group());
+        : before.group().equals(newStreak.group());
   }
 
   private static Incident incident(AlertEvent event, Run run, String detail) {
@@ -294,18 +287,15 @@ public final class Alerts {
   }
 
   private static Incident incident(AlertEvent event, Run run, long timeMs, String detail) {
-    String some =
+    String shortDetail =
         Bounds.cut(detail, event == AlertEvent.APPROVAL ? APPROVAL_CHARS_MAX : DETAIL_CHARS_MAX);
-    return new Incident(event, run.spec().name(), run.id().value(), timeMs, some);
+    return new Incident(event, run.spec().name(), run.id().value(), timeMs, shortDetail);
   }
 
-  /**
-   * Queues for each channel the first incident that it subscribes to. The job is null if it has
-   * been deleted.
-   */
-  private Alerts told(List<Incident> incidents, @Nullable RegisteredJob job, long nowMs) {
+  /** Queues for each channel the first incident that it wants. A deleted job is null. */
+  private Alerts enqueue(List<Incident> incidents, @Nullable RegisteredJob job, long nowMs) {
     JobAlerts own = job == null ? JobAlerts.NONE : job.alerts();
-    return told(
+    return enqueue(
         box -> {
           for (Incident incident : incidents) {
             if (box.channel().wants(incident.event(), incident.job(), own)) {
@@ -317,7 +307,7 @@ public final class Alerts {
         nowMs);
   }
 
-  private Alerts told(Function<Outbox, @Nullable Incident> what, long nowMs) {
+  private Alerts enqueue(Function<Outbox, @Nullable Incident> what, long nowMs) {
     List<Outbox> boxes = new ArrayList<>(outboxes.size());
     boolean changed = false;
     for (Outbox box : outboxes) {

@@ -10,10 +10,7 @@ package dev.signalbox.core.alert;
  * @param tick the last run's scheduled time; empty if it had none
  */
 public record Failing(String job, String group, long sinceMs, int runs, long toldMs, String tick) {
-  /**
-   * The reminder interval. A nightly job alerts on every failure, and a constantly failing job
-   * twice a day.
-   */
+  /** A nightly job alerts on every failure, and a constantly failing job twice a day. */
   private static final long REMINDER_INTERVAL_MS = 12 * 3_600_000;
 
   /** Builds a map key under which all failure streaks of a job sort together. */
@@ -26,7 +23,7 @@ public record Failing(String job, String group, long sinceMs, int runs, long tol
   }
 
   Failing again(long clockMs, String lastTick) {
-    long told = clockMs - toldMs >= REMINDER_INTERVAL_MS ? clockMs : toldMs;
-    return new Failing(job, group, sinceMs, runs + 1, told, lastTick);
+    long alertedMs = clockMs - toldMs >= REMINDER_INTERVAL_MS ? clockMs : toldMs;
+    return new Failing(job, group, sinceMs, runs + 1, alertedMs, lastTick);
   }
 }

@@ -21,10 +21,7 @@ public record Incident(
     String detail,
     String server,
     JobMetadata metadata) {
-  /**
-   * The prefix that marks {@code server} as a cluster component instead of an id, as in {@code
-   * :backup}.
-   */
+  /** Marks {@code server} as a cluster component instead of an id, as in {@code :backup}. */
   public static final String COMPONENT = ":";
 
   public Incident(

@@ -27,7 +27,6 @@ public record AnswerApproval(
     out.bool(approved).map(inputs).string(by).string(reason);
   }
 
-  /** Decodes this command, or returns null if the type tag is another command's. */
   public static @Nullable Command read(int tag, ByteReader in) {
     return tag == TAG
         ? new AnswerApproval(

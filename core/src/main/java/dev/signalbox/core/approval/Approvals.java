@@ -21,7 +21,6 @@ import java.util.Optional;
 public final class Approvals {
   private Approvals() {}
 
-  /** Whether the task is an approval that is waiting for a user's answer. */
   public static boolean isOpen(Run run, int task) {
     return run.taskSpec(task).isApproval()
         && run.task(task).live().filter(attempt -> !attempt.stop().requested()).isPresent();
@@ -36,10 +35,7 @@ public final class Approvals {
     }
   }
 
-  /**
-   * Finds an approval not yet granted that would be bypassed if a user set this task's outcome to
-   * {@code mark}.
-   */
+  /** Finds an ungranted approval that marking this task as {@code mark} would bypass. */
   public static Optional<String> bypassedByMark(Run run, int task, TaskState mark, JobLookup jobs) {
     BitSet affected = run.spec().tasks().upstream(task);
     affected.set(task);

@@ -24,10 +24,7 @@ import java.util.Optional;
 
 /** Assigns ready tasks to workers, and starts the kinds of task that need no worker. */
 final class Assignments {
-  /**
-   * The most tasks without a worker slot, such as waits, that one log entry assigns. The next entry
-   * assigns the rest.
-   */
+  /** The most slotless tasks, such as waits, per log entry. The next entry assigns the rest. */
   private static final int WAITS_MAX = 1_000;
 
   private Assignments() {}

@@ -14,10 +14,7 @@ import dev.signalbox.core.run.TaskDatasets;
 import dev.signalbox.core.value.Values;
 import java.util.Optional;
 
-/**
- * Enforces the state's memory budget on attempts: before they start if possible, and otherwise when
- * they end.
- */
+/** Enforces the state's memory budget before an attempt starts, or else when it ends. */
 final class AttemptBudget {
   private AttemptBudget() {}
 

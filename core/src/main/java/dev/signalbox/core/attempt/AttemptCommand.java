@@ -238,7 +238,6 @@ public sealed interface AttemptCommand extends Command {
     }
   }
 
-  /** Decodes the command with this type tag, or returns null if it is not an AttemptCommand. */
   static @Nullable Command read(int tag, ByteReader in) {
     return switch (tag) {
       case AssignAttempt.TAG ->

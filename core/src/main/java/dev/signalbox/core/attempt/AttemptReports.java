@@ -51,8 +51,7 @@ public final class AttemptReports {
         step.rulesOf(run.id()).handOver(ref.task());
         continue;
       }
-      // The worker may only be disconnected, so instruct it to stop the attempt in case it
-      // reconnects.
+      // The worker may only be disconnected, and must stop the attempt if it reconnects.
       AttemptKey key = run.key(ref.task(), run.liveAttempt(ref.task()));
       step.tell(new Effect.StopAttempt(key, id, StopCause.CANCEL, 0));
       String why = step.state().rules().texts().lostWorker(id);

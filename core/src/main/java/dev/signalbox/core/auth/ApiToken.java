@@ -41,11 +41,7 @@ public record ApiToken(
     }
   }
 
-  /**
-   * The identity behind a token.
-   *
-   * @param groups a session's groups, as the identity provider reported them
-   */
+  /** The identity behind a token. A session's groups come from the identity provider. */
   public record Holder(Use use, String name, Grants grants, List<String> groups) {
     public Holder {
       groups = List.copyOf(groups);

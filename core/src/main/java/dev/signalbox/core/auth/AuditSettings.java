@@ -9,10 +9,7 @@ public record AuditSettings(long retentionMs, boolean reads) implements AuthReco
   public static final Kind<AuditSettings> KIND =
       new Kind<>(7, AuditSettings.class, AuditSettings::read);
 
-  /**
-   * Encoded before the retention if reads are recorded. It is unambiguous, because the retention is
-   * never 0.
-   */
+  /** Precedes the retention, which is never 0, if reads are recorded. */
   private static final int READS_MARK = 0;
 
   /** Retains entries for a year, plus a month in which to review them. */

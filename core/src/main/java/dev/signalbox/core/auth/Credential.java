@@ -21,10 +21,7 @@ public record Credential(String cluster, String id, String secret) {
   private static final int SECRET_AT = ID_AT + 2 * ID_BYTES + 1;
   private static final int LENGTH = SECRET_AT + 2 * SECRET_BYTES;
 
-  /**
-   * Parses a token, or returns empty if it is malformed. Avoids a regex, because it runs on every
-   * API call.
-   */
+  /** Returns empty for a malformed token. Avoids a regex, because every API call runs this. */
   public static Optional<Credential> parse(String text) {
     if (text.length() != LENGTH || !looksLike(text)) {
       return Optional.empty();
@@ -54,8 +51,7 @@ public record Credential(String cluster, String id, String secret) {
 
   /** Hashes the secret for storage. It is random and long, so a fast hash is enough. */
   public String hash() {
-    return HexFormat.of()
-        .formatHex(Hashes.sha256().digest(secret.getBytes(StandardCharsets.US_ASCII)));
+    return Hashes.sha256Hex(secret.getBytes(StandardCharsets.US_ASCII));
   }
 
   public String text() {

@@ -13,12 +13,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/**
- * A caller's roles.
- *
- * @param roles by namespace; the role under {@link #EVERY} applies to all namespaces, and to the
- *     cluster
- */
+/** A caller's roles by namespace. {@link #EVERY} covers all namespaces and the cluster. */
 public record Grants(SortedMap<String, Role> roles, SortedSet<NarrowRole> narrow) {
   public static final String EVERY = "*";
   public static final int NAMESPACES_MAX = 100;
@@ -74,7 +69,6 @@ public record Grants(SortedMap<String, Role> roles, SortedSet<NarrowRole> narrow
     return has(needed, EVERY);
   }
 
-  /** Whether there is a namespace in which the caller has the role. */
   public boolean allowsSomewhere(Role needed) {
     for (Role role : roles.values()) {
       if (role.includes(needed)) {

@@ -19,10 +19,7 @@ public record IdentityIssuer(String url, long lifetimeMs, long rotateEveryMs, Ke
       new Kind<>(39, IdentityIssuer.class, IdentityIssuer::read);
   public static final long LIFETIME_MS_MAX = 12 * 3_600_000L;
 
-  /**
-   * The most retired signing keys to keep. They are still published, and services that verify
-   * tokens read only a limited number of keys.
-   */
+  /** Retired keys are still published, and verifiers read only a limited number of keys. */
   public static final int RETIRED_KEYS_MAX = 20;
 
   /**
@@ -85,8 +82,7 @@ public record IdentityIssuer(String url, long lifetimeMs, long rotateEveryMs, Ke
   @Override
   public void write(ByteWriter out) {
     out.uses(Feature.IDENTITY).string(url).varint(lifetimeMs).varint(rotateEveryMs);
-    out.varint(keys.retired().size());
-    keys.retired().forEach(key -> key.write(out));
+    out.list(keys.retired(), Key::write);
     keys.current().write(out);
     keys.next().write(out);
     out.varint(keys.rotatedMs());
@@ -97,10 +93,7 @@ public record IdentityIssuer(String url, long lifetimeMs, long rotateEveryMs, Ke
   }
 
   private static Keys readKeys(ByteReader in) {
-    List<Key> retired = new ArrayList<>();
-    for (int count = in.count(in.remaining()); count > 0; count--) {
-      retired.add(Key.read(in));
-    }
+    List<Key> retired = in.list(Key::read);
     return new Keys(Key.read(in), Key.read(in), retired, in.varint());
   }
 }

@@ -63,7 +63,6 @@ public record NamespacePolicy(
     audiences = List.copyOf(audiences);
   }
 
-  /** Creates a policy without a quota or a umask. */
   public NamespacePolicy(
       String namespace,
       String user,
@@ -116,10 +115,7 @@ public record NamespacePolicy(
         otherAudiences);
   }
 
-  /**
-   * Applies this policy's umask, unless the task sets its own or runs in a container, whose runtime
-   * sets it.
-   */
+  /** Applies the umask, unless the task sets its own or a container runtime sets it. */
   public TaskSpec applyUmask(TaskSpec task) {
     ResourceLimits own = task.limits();
     if (umask.isEmpty() || !own.umask().isEmpty() || Engines.isInContainer(task)) {

@@ -4,9 +4,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/**
- * A role for one duty on the whole cluster, without access to any namespace. Ordinals are stored.
- */
+/** A role for one cluster-wide duty, without access to any namespace. Ordinals are stored. */
 public enum NarrowRole {
   BACKUP(Role.ADMIN),
   METRICS(Role.VIEWER);

@@ -34,7 +34,6 @@ public record NodeIdentity(
     return new NodeIdentity(id, server, publicKey, createdMs, expiresMs, true);
   }
 
-  /** Returns a copy whose expiry is extended to {@code untilMs}. */
   public NodeIdentity certifiedUntil(long untilMs) {
     return new NodeIdentity(
         id, server, publicKey, createdMs, Math.max(expiresMs, untilMs), revoked);

@@ -19,10 +19,7 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/**
- * Validates namespace policies, and checks tasks against them. Machine-specific checks are left to
- * workers.
- */
+/** Validates namespace policies and checks tasks. Workers do the machine-specific checks. */
 public final class PolicyCheck {
   public static final String PROCESS = "process";
   public static final List<String> DEFAULT_ENGINES = List.of(PROCESS, "sql", Action.Wait.KIND);
@@ -113,8 +110,7 @@ public final class PolicyCheck {
     if (list.size() > ENTRIES_MAX) {
       return Optional.of("a list has " + list.size() + " entries, and the limit is " + ENTRIES_MAX);
     }
-    // Report the first invalid entry. If it looks like a URL, hide the part after the scheme, which
-    // may contain a password.
+    // Hide what follows a URL's scheme, because it may contain a password.
     return list.stream()
         .filter(each -> !each.equals(NamespacePolicy.ANY))
         .filter(each -> each.length() > ENTRY_CHARS_MAX || !valid.test(each))

@@ -39,7 +39,6 @@ public record Quota(
     reservedWorkers = List.copyOf(reservedWorkers);
   }
 
-  /** Creates a quota without limits on resources or state size. */
   public Quota(
       int tasksMax,
       int runsMax,

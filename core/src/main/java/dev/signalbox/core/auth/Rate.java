@@ -5,11 +5,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/**
- * A rate limit in calls per period, all of which may come in one burst.
- *
- * @param count 0 for no limit
- */
+/** A limit of calls per period, which may all come in one burst. A count of 0 is unlimited. */
 public record Rate(int count, Period period) {
   public static final Rate UNLIMITED = new Rate(0, Period.SECOND);
   public static final String FORM = "a rate such as 100/s, 600/m or 50/h, or unlimited";

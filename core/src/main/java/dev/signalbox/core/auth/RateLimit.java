@@ -7,11 +7,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/**
- * The rates that an admin has set for one caller name, or as the default.
- *
- * @param caller a name, or {@link #DEFAULT}
- */
+/** The rates that an admin has set for one caller name, or for {@link #DEFAULT}. */
 public record RateLimit(String caller, SortedMap<Budget, Rate> rates) implements AuthRecord {
   public static final Kind<RateLimit> KIND = new Kind<>(17, RateLimit.class, RateLimit::read);
   public static final String DEFAULT = "*";

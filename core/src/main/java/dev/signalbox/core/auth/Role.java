@@ -4,9 +4,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/**
- * What a caller may do in a namespace. Each role includes the earlier ones. Ordinals are stored.
- */
+/** What a caller may do in a namespace. A role includes the earlier ones. Ordinals are stored. */
 public enum Role {
   VIEWER,
   RUNNER,

@@ -35,16 +35,10 @@ public record SecretKeyRing(int generation, SortedMap<String, String> envelopes)
 
   @Override
   public void write(ByteWriter out) {
-    out.varint(generation).varint(envelopes.size());
-    envelopes.forEach((publicKey, envelope) -> out.string(publicKey).string(envelope));
+    out.varint(generation).map(envelopes);
   }
 
   private static SecretKeyRing read(ByteReader in) {
-    int generation = in.count(Integer.MAX_VALUE);
-    SortedMap<String, String> envelopes = new TreeMap<>();
-    for (int count = in.count(in.remaining()); count > 0; count--) {
-      envelopes.put(in.string(), in.string());
-    }
-    return new SecretKeyRing(generation, envelopes);
+    return new SecretKeyRing(in.count(Integer.MAX_VALUE), new TreeMap<>(in.map()));
   }
 }

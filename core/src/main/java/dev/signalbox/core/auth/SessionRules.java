@@ -15,9 +15,7 @@ public final class SessionRules {
   /** The most active sessions per user. */
   public static final int ACTIVE_MAX = 20;
 
-  /**
-   * The most ended sessions per user. They are kept only so that a rejection can name the cause.
-   */
+  /** The most ended sessions per user, kept only so that a rejection can name the cause. */
   public static final int ENDED_MAX = 3;
 
   static final int UNBOUND_GROUPS_MAX = 32;

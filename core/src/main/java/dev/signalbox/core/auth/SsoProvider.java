@@ -45,10 +45,7 @@ public record SsoProvider(String id, Client client, Claims claims, String public
         : this;
   }
 
-  /**
-   * The URL to which the identity provider redirects the browser after a login; empty if the
-   * cluster has no public URL.
-   */
+  /** Where the provider redirects the browser after a login; empty without a public URL. */
   public String redirectUri() {
     return publicUrl.isEmpty() ? "" : publicUrl + "/auth/callback";
   }

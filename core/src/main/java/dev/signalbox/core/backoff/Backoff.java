@@ -15,11 +15,7 @@ public final class Backoff {
   private final DoubleSupplier random;
   private int retries;
 
-  /**
-   * Creates a backoff.
-   *
-   * @param random supplies values from 0 to 1, usually {@code Math::random}
-   */
+  /** {@code random} supplies values from 0 to 1, and is usually {@code Math::random}. */
   public Backoff(long firstMs, long maxMs, DoubleSupplier random) {
     this.firstMs = firstMs;
     this.maxMs = maxMs;

@@ -16,10 +16,7 @@ public record ArchiveOwner(String id, boolean inherited) implements Setting {
   public static final Kind<ArchiveOwner> KIND =
       new Kind<>(37, ArchiveOwner.class, in -> new ArchiveOwner(in.string(), in.bool()));
 
-  /**
-   * The settings key of this cluster's own directory. It is a constant, because a cluster has at
-   * most one; inherited directories are keyed by their id.
-   */
+  /** The key of this cluster's only own directory. Inherited ones are keyed by their id. */
   public static final String OWN = "";
 
   @Override

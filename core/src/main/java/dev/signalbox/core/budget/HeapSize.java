@@ -16,10 +16,7 @@ public final class HeapSize {
 
   private HeapSize() {}
 
-  /**
-   * Estimates a string's size. The JVM uses one byte per character for Latin-1 text, and otherwise
-   * two.
-   */
+  /** The JVM uses one byte per character for Latin-1 text, and otherwise two. */
   public static long of(String text) {
     for (int i = 0; i < text.length(); i++) {
       if (text.charAt(i) > LATIN_1_MAX) {

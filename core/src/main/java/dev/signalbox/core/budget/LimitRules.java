@@ -39,10 +39,7 @@ public class LimitRules {
     return Optional.empty();
   }
 
-  /**
-   * The error if the values that tasks store between runs exceed a cluster-wide limit, which only
-   * older feature levels have.
-   */
+  /** The error if task state exceeds the cluster-wide limit of older feature levels. */
   public Optional<String> taskStateProblem(long clusterChars) {
     return Optional.empty();
   }

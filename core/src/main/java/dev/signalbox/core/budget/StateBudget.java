@@ -32,10 +32,7 @@ public final class StateBudget {
   private static final long PROGRESS_BYTES_MIN = 1 << 20;
   private static final int KINDS = StateKind.values().length;
 
-  /**
-   * Supplies the memory limits of the cluster and of each namespace from the replicated state. A
-   * limit of 0 means unlimited.
-   */
+  /** The memory limits in the replicated state. A limit of 0 means unlimited. */
   public interface Limits {
     long clusterBytes();
 
@@ -55,10 +52,7 @@ public final class StateBudget {
     REQUEST(100),
     /** An existing object grows, or a task that will store new state is about to start. */
     GROWTH(104),
-    /**
-     * Memory to queue a dataset update for a job that it triggers. Only the update's time window is
-     * stored, not its key-value fields.
-     */
+    /** A dataset update is queued for a triggered job, with its window but not its fields. */
     PENDING(106),
     /** A schedule, backfill or trigger creates a run. */
     RUN(108),
@@ -164,10 +158,7 @@ public final class StateBudget {
     return limitBytes > 0 && bytes(namespace) * 100 >= limitBytes * WARNING_PERCENT;
   }
 
-  /**
-   * Whether the namespace of {@code fullName} has room for {@code addedBytes}. Adding nothing
-   * always fits.
-   */
+  /** Whether the namespace of {@code fullName} has room. Adding nothing always fits. */
   public boolean fits(String fullName, long addedBytes, Purpose purpose) {
     if (addedBytes <= 0) {
       return true;
@@ -178,8 +169,7 @@ public final class StateBudget {
     if (limitBytes == 0 || afterBytes * 100 <= limitBytes * purpose.percent) {
       return true;
     }
-    // Give live runs a minimum of headroom: a few percent of a small limit would not hold one
-    // task's outputs.
+    // A few percent of a small limit would not hold one task's outputs.
     return purpose == Purpose.PROGRESS
         && afterBytes <= limitBytes + PROGRESS_BYTES_MIN
         && (clusterLimitBytes() == 0 || afterBytes <= shareBytes(namespace));
@@ -198,10 +188,7 @@ public final class StateBudget {
                         FullName.namespace(fullName))));
   }
 
-  /**
-   * Returns the error if a new run does not fit. If it would fit once live runs end, the error code
-   * marks it as retryable.
-   */
+  /** The error if a new run does not fit. It is retryable if the run fits once live runs end. */
   public Optional<String> rejectionOfRun(String job, long addedBytes) {
     long liveBytes = bytes(FullName.namespace(job), StateKind.RUNS);
     boolean temporary = fits(job, addedBytes - liveBytes, Purpose.REQUEST);
@@ -213,10 +200,7 @@ public final class StateBudget {
                     : why);
   }
 
-  /**
-   * Describes the namespace's exhausted memory budget, as a phrase that messages put after "waits
-   * for" or "there is no".
-   */
+  /** Describes an exhausted budget, as a phrase to follow "waits for" or "there is no". */
   public String room(String namespace) {
     return "room in the state budget of namespace " + namespace + " (" + summary(namespace) + ")";
   }
@@ -234,10 +218,7 @@ public final class StateBudget {
         + (bytes(namespace) == 0 ? "" : ", mostly by " + largest.description());
   }
 
-  /**
-   * Whether adding objects to the namespace of {@code fullName} would exceed a cluster-wide count
-   * limit.
-   */
+  /** Whether more objects in the namespace of {@code fullName} exceed a cluster-wide limit. */
   public boolean exceedsCount(String fullName, StateKind kind, long added, long countMax) {
     long own = count(FullName.namespace(fullName), kind);
     return added > 0 && exceedsShared(own + added, all.counts[kind.ordinal()] + added, countMax);

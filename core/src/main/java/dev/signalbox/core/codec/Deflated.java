@@ -33,11 +33,7 @@ public final class Deflated {
     }
   }
 
-  /**
-   * Reads what {@link #write} wrote.
-   *
-   * @throws MalformedException if the block is invalid or inflates to more than {@code bytesMax}
-   */
+  /** Throws a {@link MalformedException} if the block is invalid or inflates past the limit. */
   public static ByteReader read(ByteReader in, int bytesMax) {
     int size = in.count(bytesMax);
     byte[] packed = in.bytes();

@@ -89,11 +89,7 @@ public final class TaggedFields {
     }
   }
 
-  /**
-   * Reads the block, if the record has one.
-   *
-   * @throws MalformedException for an unknown tag, because skipping it would lose data
-   */
+  /** Reads the block, if any. An unknown tag is malformed: skipping it would lose data. */
   public static TaggedFields read(ByteReader in, Schema schema) {
     TaggedFields read = new TaggedFields();
     long previous = -1;

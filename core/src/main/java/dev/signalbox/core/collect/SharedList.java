@@ -31,11 +31,11 @@ public final class SharedList<E> extends AbstractList<E> implements RandomAccess
     if (list.size() <= 1 || list instanceof SharedList<E>) {
       return list.size() <= 1 ? List.copyOf(list) : list;
     }
-    SharedList<E> made = new SharedList<>(0, 0, new Object[0]);
+    SharedList<E> result = new SharedList<>(0, 0, new Object[0]);
     for (E element : list) {
-      made = made.plus(element);
+      result = result.plus(element);
     }
-    return made;
+    return result;
   }
 
   /** Returns a copy with the element appended. */

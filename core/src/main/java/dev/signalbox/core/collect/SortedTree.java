@@ -13,9 +13,7 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
-/**
- * An immutable sorted set. A change takes logarithmic time, and shares the rest of the AVL tree.
- */
+/** An immutable sorted set: an AVL tree with structural sharing and logarithmic changes. */
 public final class SortedTree<T> {
   private record Node<T>(@Nullable Node<T> left, T value, @Nullable Node<T> right, int height) {}
 

@@ -31,10 +31,7 @@ public final class FirstRelease {
     return drops ? map(submission, FirstRelease::plainSql) : submission;
   }
 
-  /**
-   * Adapts a run from a feature level 1 snapshot to the given level. Only level 2 changes the run:
-   * it drops the options of SQL tasks.
-   */
+  /** Adapts a run from a level 1 snapshot. Only level 2 changes it, by dropping SQL options. */
   public static Run asReadAt(FeatureLevel level, Run run) {
     return with(run, LevelRules.at(level).admission().asRead(run.submission()));
   }
@@ -76,10 +73,7 @@ public final class FirstRelease {
     return submission.withFormOf(spec.withTasks(spec.tasks().stream().map(change).toList()));
   }
 
-  /**
-   * Returns a copy of the run with this submission and its job spec. Replacing the spec loses
-   * nothing, because at feature level 1 a run's spec is always the submitted one.
-   */
+  /** Also replaces the run's spec, which at feature level 1 is always the submitted one. */
   private static Run with(Run run, Submission submission) {
     return new Run(
         run.id(),

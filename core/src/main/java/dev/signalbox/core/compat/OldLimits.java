@@ -7,19 +7,14 @@ import dev.signalbox.core.error.ErrorCode;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/**
- * Overrides the size and count limits of the replicated state, to reproduce older feature levels.
- */
+/** The size and count limits of the replicated state at older feature levels. */
 final class OldLimits {
   private OldLimits() {}
 
   static class Level4 extends LimitRules {
     private static final long MIB = 1 << 20;
 
-    /**
-     * Reports the largest possible usage, because up to feature level 4 even a namespace that uses
-     * little is not exempt from a cluster-wide limit.
-     */
+    /** Exempts no namespace from a cluster-wide limit, however little it uses. */
     @Override
     public long ownShare(long used) {
       return Long.MAX_VALUE;

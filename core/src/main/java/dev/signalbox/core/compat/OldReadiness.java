@@ -127,10 +127,7 @@ final class OldReadiness {
                                       .anyMatch(unchanged::contains)));
     }
 
-    /**
-     * Rechecks the jobs that the task's datasets trigger. They may have waited for the task even if
-     * it updated nothing.
-     */
+    /** Rechecks triggered jobs, which may have waited for the task even if it updated nothing. */
     @Override
     public void taskEnded(Step<? extends DatasetView> step, Run run, int task) {
       TaskDatasets.produces(run, task).forEach(name -> recheck(step, name));

@@ -18,10 +18,7 @@ final class OldValues {
   private OldValues() {}
 
   static class Level4 extends Release04Values {
-    /**
-     * Adds task outputs by merging, so an output without a type inherits the type of an existing
-     * value of the same name.
-     */
+    /** Merges, so an untyped output inherits the type of an existing value of the same name. */
     @Override
     public void addOutputs(Values.Builder all, String prefix, Values outputs) {
       all.merge(prefix, outputs);

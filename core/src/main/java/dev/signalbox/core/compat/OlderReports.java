@@ -11,10 +11,7 @@ import java.util.List;
 public final class OlderReports {
   private OlderReports() {}
 
-  /**
-   * Returns the worker's report without the optional details, such as resource usage, that the
-   * cluster's feature level cannot store yet.
-   */
+  /** Drops the optional details, such as resource usage, that the level cannot store yet. */
   public static Command at(FeatureLevel level, Command report) {
     return switch (report) {
       case AttemptCommand.ReportEnded end when !level.has(Feature.CHECKS) -> {

@@ -98,10 +98,7 @@ public final class RuleWarnings {
         : "the condition (" + Bounds.cut(task.when().condition(), 100) + ") was " + !skippedThen;
   }
 
-  /**
-   * Evaluates the task's expressions. Returns empty on an error, and an empty list if the task's
-   * condition is false.
-   */
+  /** Evaluates the task's expressions: empty on error, an empty list if its condition is false. */
   private static Optional<List<Object>> results(TaskSpec task, Resolver resolver) {
     List<Object> results = new ArrayList<>();
     try {

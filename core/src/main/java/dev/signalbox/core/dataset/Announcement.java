@@ -22,10 +22,7 @@ public record Announcement(
 
   public static final int FIELDS_MAX = 50;
 
-  /**
-   * Validates the dataset's name and the fields. Throws an {@link IllegalArgumentException} with a
-   * message for users.
-   */
+  /** Throws an {@link IllegalArgumentException} with a message for users if invalid. */
   public Announcement {
     fields = Bounds.copy(new TreeMap<>(fields));
     if (!FullName.is(dataset)) {

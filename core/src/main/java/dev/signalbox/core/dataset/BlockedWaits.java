@@ -27,10 +27,7 @@ import org.jspecify.annotations.Nullable;
 public final class BlockedWaits {
   private BlockedWaits() {}
 
-  /**
-   * Alerts that this job is blocked by a failed upstream run. Each failed run causes one alert per
-   * blocked job.
-   */
+  /** Alerts once for each failed upstream run that blocks this job. */
   static void alert(Step<? extends DatasetView> step, String job, List<Blocker> blockers) {
     DatasetView state = step.state();
     for (Blocker blocker : blockers) {

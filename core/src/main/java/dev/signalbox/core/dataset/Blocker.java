@@ -21,10 +21,7 @@ public record Blocker(Kind kind, String dataset, String job, long run, String de
     FAILED
   }
 
-  /**
-   * Describes this blocker as a phrase to follow "waits for" in a message. The phrase names a job
-   * only if {@code visible} accepts it.
-   */
+  /** A phrase to follow "waits for" in a message. It names only {@code visible} jobs. */
   public String describe(Lineage lineage, Predicate<String> visible) {
     if (dataset.isEmpty()) {
       return detail + (kind == Kind.FAILED ? ", but it has failed" : "");

@@ -13,7 +13,6 @@ public record ChangeDatasets(DatasetRequest request) implements Command {
     request.write(out.u8(TAG));
   }
 
-  /** Decodes this command from the log. Returns null if the type tag belongs to another command. */
   public static @Nullable Command read(int tag, ByteReader in) {
     return tag == TAG ? new ChangeDatasets(DatasetRequest.read(in)) : null;
   }

@@ -53,10 +53,7 @@ public record DataWindow(Tick tick) {
 
   /** A half-open interval in the unit of a comparison: days, hours or milliseconds. */
   record Range(long from, long to) {
-    /**
-     * The range that includes every window. Its bounds are far from the limits of a long, so adding
-     * a margin cannot overflow.
-     */
+    /** Includes every window, with bounds small enough that adding a margin cannot overflow. */
     static final Range ALL = new Range(Long.MIN_VALUE / 4, Long.MAX_VALUE / 4);
 
     long length() {
@@ -74,10 +71,7 @@ public record DataWindow(Tick tick) {
     return tick.fromMs() < tick.toMs() ? Optional.of(new DataWindow(tick)) : Optional.empty();
   }
 
-  /**
-   * The window in the parameters {@code window_start}, {@code window_end} and optionally {@code
-   * tick}, if they are valid.
-   */
+  /** The window in a run's parameters, if they are valid. {@code tick} is optional. */
   public static Optional<DataWindow> of(Map<String, String> params) {
     OffsetDateTime from = time(params.get("window_start"));
     OffsetDateTime to = time(params.get("window_end"));

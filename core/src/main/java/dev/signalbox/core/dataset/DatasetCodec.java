@@ -25,10 +25,7 @@ public final class DatasetCodec {
     private final Map<T, Integer> numbers = new LinkedHashMap<>();
     private final List<T> values = new ArrayList<>();
 
-    /**
-     * Adds the value unless the table has an equal one. Returns the table's instance, so that equal
-     * values share memory.
-     */
+    /** Interns the value, so that equal values share memory. */
     T add(T value) {
       Integer known = numbers.putIfAbsent(value, values.size() + 1);
       if (known != null) {
@@ -38,10 +35,7 @@ public final class DatasetCodec {
       return value;
     }
 
-    /**
-     * Writes only the value's number if it is already in the table. Otherwise writes 0 and the
-     * whole value, and adds it to the table.
-     */
+    /** Writes a known value's number. Otherwise writes 0 and the whole value, and adds it. */
     void write(T value, ByteWriter out, BiConsumer<T, ByteWriter> whole) {
       int number = numbers.getOrDefault(value, 0);
       out.varint(number);

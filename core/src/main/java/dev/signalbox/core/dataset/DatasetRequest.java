@@ -8,11 +8,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 public sealed interface DatasetRequest {
-  /**
-   * Records an update.
-   *
-   * @param requestId makes it idempotent for a day within the dataset; may be empty
-   */
+  /** Records an update. A non-empty request id makes it idempotent for a day in the dataset. */
   record Announce(Announcement content, String author, String requestId) implements DatasetRequest {
     public Announce {
       author = Bounds.cut(author, Bounds.NAME_CHARS_MAX);

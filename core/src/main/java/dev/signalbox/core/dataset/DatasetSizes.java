@@ -18,10 +18,7 @@ public final class DatasetSizes {
 
   private DatasetSizes() {}
 
-  /**
-   * Charges the size difference; null means no record. {@link PendingBudget} charges pending
-   * updates.
-   */
+  /** Charges the difference; null is no record. {@link PendingBudget} charges pending updates. */
   static void charge(
       StateBudget budget, @Nullable DatasetRecord before, @Nullable DatasetRecord after) {
     if (before != null) {

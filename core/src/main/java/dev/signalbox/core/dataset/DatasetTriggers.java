@@ -24,10 +24,7 @@ import java.util.stream.Stream;
 public final class DatasetTriggers {
   private DatasetTriggers() {}
 
-  /**
-   * Starts the job's next run, and returns whether it did. If the cluster has no capacity, the job
-   * is checked again later.
-   */
+  /** Returns whether it started a run. If the cluster is full, the job is checked again later. */
   static boolean startNext(Step<? extends DatasetView> step, String name) {
     DatasetView state = step.state();
     RegisteredJob job = state.jobs().get(name).orElseThrow();

@@ -9,12 +9,7 @@ import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/**
- * One recorded update.
- *
- * @param number from 1 within its dataset
- * @param timeMs by the wall clock
- */
+/** One recorded update, numbered from 1 within its dataset. {@code timeMs} is wall time. */
 public record DatasetUpdate(Announcement content, long number, long timeMs, Producer producer) {
   private static final TaggedFields.Schema FIELDS = new TaggedFields.Schema();
   private static final TaggedFields.Field BACKFILL = FIELDS.field(1, Feature.READINESS);
@@ -41,10 +36,7 @@ public record DatasetUpdate(Announcement content, long number, long timeMs, Prod
         + Announcement.bytes(content.fields());
   }
 
-  /**
-   * This update as an item of {@code run.updates}. Runs store it, so changing the format needs a
-   * new feature level.
-   */
+  /** An item of {@code run.updates}. Runs store it, so a new format needs a new feature level. */
   String json() {
     DataWindow window = content.window();
     Map<String, String> texts = new LinkedHashMap<>();

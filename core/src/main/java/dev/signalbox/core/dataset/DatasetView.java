@@ -42,8 +42,7 @@ public interface DatasetView extends ScheduleView, AlertView {
   @Override
   default Optional<String> waitOf(Backfill backfill, Predicate<String> visible, boolean advice) {
     RegisteredJob job = jobs().get(backfill.job()).orElseThrow();
-    // Ignore a pin to the rules of release 0.4 if the job has no schedule, because that release
-    // could not backfill such a job.
+    // Release 0.4 could not backfill a job without a schedule, so its rules do not apply.
     JobRules rules = job.schedule().isNone() ? JobRules.UNSET : backfill.order().rules();
     return readinessRules(rules).waitOf(this, job, backfill, visible, advice);
   }

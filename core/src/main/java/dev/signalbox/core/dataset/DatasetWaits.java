@@ -54,10 +54,7 @@ public final class DatasetWaits {
     return run.taskSpec(task).action() instanceof Action.DatasetWait wait && !wait.at().isEmpty();
   }
 
-  /**
-   * Ends the wait if its dataset is ready. The fields of the latest update for the run's window
-   * become the task outputs.
-   */
+  /** Ends the wait if its dataset is ready. The latest update's fields become the outputs. */
   static void check(Step<? extends DatasetView> step, TaskRef ref) {
     DatasetView state = step.state();
     Run run = state.run(new RunId(ref.run())).orElse(null);

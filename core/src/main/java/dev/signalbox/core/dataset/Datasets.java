@@ -125,9 +125,7 @@ public final class Datasets {
     return get(name).map(Dataset::coverage).orElse(Coverage.NONE);
   }
 
-  /**
-   * The job's unconsumed dataset updates, and the runs that updates have triggered. Thread-safe.
-   */
+  /** The job's unconsumed updates, and the runs that updates have triggered. Thread-safe. */
   public Inbox inbox(String job) {
     Inbox inbox = inboxes.get(job);
     return inbox == null ? Inbox.empty(job) : inbox;
@@ -152,10 +150,7 @@ public final class Datasets {
     return Optional.ofNullable(limits.get(dataset + " " + job));
   }
 
-  /**
-   * The graph of jobs and datasets, as declared by these jobs and reported by their runs.
-   * Thread-safe.
-   */
+  /** The graph of these jobs and their datasets. Thread-safe. */
   public Lineage lineage(JobRegistry jobs) {
     return new Lineage(jobs, reportedGraph);
   }
@@ -193,10 +188,7 @@ public final class Datasets {
         .isPresent();
   }
 
-  /**
-   * Describes the missing dataset update for a message. The text becomes part of the replicated
-   * state, so rewording it needs a new feature level.
-   */
+  /** Describes the missing update. The text is stored, so rewording needs a new feature level. */
   String describe(String name, @Nullable DataWindow window, List<OffTimes> schedules) {
     if (window == null) {
       return "an update of dataset " + name;

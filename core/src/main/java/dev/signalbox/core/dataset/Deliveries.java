@@ -15,12 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class Deliveries {
   private Deliveries() {}
 
-  /**
-   * Delivers the update to its consumers.
-   *
-   * @param run null for an external update
-   * @param before the dataset's windows before the update
-   */
+  /** {@code run} is null for an external update. {@code before} excludes this update. */
   static void deliver(
       Step<? extends DatasetView> step, DatasetUpdate update, @Nullable Run run, Coverage before) {
     DatasetView state = step.state();
@@ -39,8 +34,7 @@ final class Deliveries {
           run != null && run.submission().origin().version() > 0 && run.spec().name().equals(name);
       boolean cyclic = !own && causes.contains(name);
       boolean triggers = !own && !cyclic && (run == null || RunMetadata.triggers(run));
-      // Recheck the job's blocked updates even if this update does not trigger the job, because it
-      // may supply the data that they were missing.
+      // Even an update that does not trigger the job may complete its blocked updates.
       Inbox inbox = state.datasets().inbox(name);
       DataWindow window = update.content().window();
       inbox =

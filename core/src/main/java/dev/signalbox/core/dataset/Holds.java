@@ -41,10 +41,7 @@ public final class Holds {
     return byRun.find(hold).isPresent();
   }
 
-  /**
-   * Finds the stored record of an unfinished write that has the same run, dataset and window. The
-   * argument's other fields are ignored.
-   */
+  /** Finds the stored write with the same run, dataset and window. */
   Optional<Hold> find(Hold hold) {
     return byRun.find(hold);
   }
@@ -62,10 +59,7 @@ public final class Holds {
         .toList();
   }
 
-  /**
-   * The unfinished writes that can block a consumer of the window. Queued runs count only if their
-   * window overlaps it.
-   */
+  /** The writes that can block a consumer. Queued runs count only if their windows overlap. */
   Stream<Hold> on(String dataset, @Nullable DataWindow window) {
     return Stream.concat(
         begunOn(dataset, window),

@@ -200,7 +200,6 @@ public record Inbox(
     return with(rest);
   }
 
-  /** Returns a copy in which these entries replace their previous versions. */
   Inbox changed(Stream<Entry> changed) {
     Entries all = entries;
     for (Entry entry : changed.toList()) {

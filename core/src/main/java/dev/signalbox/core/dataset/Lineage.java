@@ -35,19 +35,14 @@ public record Lineage(JobRegistry jobs, DatasetGraph reported) {
         .toList();
   }
 
-  /**
-   * The jobs whose runs lead to updates of these datasets: their producers, and all jobs that
-   * trigger those.
-   */
+  /** The producers of these datasets, and all jobs that transitively trigger them. */
   public Set<String> sourcesOf(List<String> datasets) {
     Set<String> sources = new LinkedHashSet<>();
     Deque<String> open = new ArrayDeque<>(datasets);
     while (!open.isEmpty()) {
       for (String job : jobsOf(open.remove(), DatasetEdge.Kind.PRODUCES)) {
         if (sources.add(job)) {
-          ofJob(job)
-              .filter(edge -> edge.kind() == DatasetEdge.Kind.ON)
-              .forEach(edge -> open.add(edge.dataset()));
+          open.addAll(triggersOf(job));
         }
       }
     }
@@ -119,7 +114,6 @@ public record Lineage(JobRegistry jobs, DatasetGraph reported) {
     return origins;
   }
 
-  /** The datasets whose updates trigger the job. */
   List<String> triggersOf(String job) {
     return ofJob(job)
         .filter(edge -> edge.kind() == DatasetEdge.Kind.ON)
@@ -149,10 +143,7 @@ public record Lineage(JobRegistry jobs, DatasetGraph reported) {
     return triggered;
   }
 
-  /**
-   * A message clause that names the jobs which produce the dataset. The text becomes part of the
-   * replicated state, so rewording it needs a new feature level.
-   */
+  /** A clause that names the producers. It is stored, so rewording needs a new feature level. */
   public String producedBy(String dataset, Predicate<String> visible) {
     List<String> all = jobsOf(dataset, DatasetEdge.Kind.PRODUCES);
     List<String> producers = all.stream().filter(visible).toList();

@@ -23,10 +23,7 @@ public record Match(@Nullable DataWindow window, DatasetCondition need, List<Str
   /** Keeps the JSON list of a run's updates safely below the size limit for a value. */
   private static final int JSON_BYTES_MAX = Bounds.VALUE_BYTES_MAX - 4_096;
 
-  /**
-   * The one candidate run that would consume all of the job's pending dataset updates that have no
-   * time window. Empty if there are no such updates.
-   */
+  /** The one candidate run for all pending updates without a window, if there are any. */
   static Optional<Match> withoutWindow(RegisteredJob job, Inbox inbox) {
     List<String> updated = inbox.withoutWindow().map(entry -> entry.pending().dataset()).toList();
     DatasetCondition trigger = job.schedule().datasets().trigger();
@@ -39,9 +36,7 @@ public record Match(@Nullable DataWindow window, DatasetCondition need, List<Str
                 trigger.datasets().stream().filter(name -> !updated.contains(name)).toList()));
   }
 
-  /**
-   * The candidate run for pending updates with a window. Several entries can yield the same run.
-   */
+  /** The candidate run for an entry with a window. Several entries can yield the same run. */
   public static Match of(DatasetView state, RegisteredJob job, Inbox.Entry entry) {
     String updated = entry.pending().dataset();
     DataWindow own = Objects.requireNonNull(entry.pending().window());
@@ -84,9 +79,7 @@ public record Match(@Nullable DataWindow window, DatasetCondition need, List<Str
         .orElse(window);
   }
 
-  /**
-   * The dataset's window that encloses the given one, extrapolated if its schedule skips the day.
-   */
+  /** The dataset's enclosing window, extrapolated if its schedule skips the day. */
   private static DataWindow enclosing(DatasetView state, String dataset, DataWindow window) {
     Coverage coverage = state.datasets().coverage(dataset);
     return coverage
@@ -132,9 +125,7 @@ public record Match(@Nullable DataWindow window, DatasetCondition need, List<Str
             && (required().contains(pending.dataset()) || other.includes(window)));
   }
 
-  /**
-   * Summarizes the consumed updates for the run. The oldest are omitted if the JSON is too large.
-   */
+  /** Summarizes the consumed updates. The oldest are omitted if the JSON is too large. */
   static RunDetails.Updates updates(String job, List<Pending> consumed) {
     List<DatasetUpdate> updates =
         consumed.stream()

@@ -68,10 +68,7 @@ public record Observation(
   /** The message is empty for a check that has passed. */
   public record Result(String name, Status status, String message) {}
 
-  /**
-   * Validates the dataset's name and description. Throws an {@link IllegalArgumentException} with a
-   * message for users.
-   */
+  /** Throws an {@link IllegalArgumentException} with a message for users if invalid. */
   public Observation {
     if (!Bounds.isName(dataset) || description.length() > DESCRIPTION_CHARS_MAX) {
       throw new IllegalArgumentException(

@@ -68,10 +68,7 @@ public record OffTimes(
     DatasetsChanged.store(step, next);
   }
 
-  /**
-   * Whether the schedule can leave gaps. Default windows cannot, because each starts at the
-   * previous scheduled time.
-   */
+  /** Default windows leave no gaps, because each starts at the previous scheduled time. */
   private static boolean canHaveAny(Schedule schedule) {
     return !schedule.isNone() && schedule.window().model() != Window.Model.TICKS;
   }
@@ -85,9 +82,7 @@ public record OffTimes(
     }
   }
 
-  /**
-   * Stores the skipped periods that the leader found, unless the job or search has changed since.
-   */
+  /** Stores the periods that the leader found, unless the job or search has changed since. */
   static void found(Step<? extends DatasetView> step, DatasetRequest.RecordOffTimes found) {
     DatasetView state = step.state();
     OffTimes old = state.datasets().offTimes(found.job()).orElse(null);

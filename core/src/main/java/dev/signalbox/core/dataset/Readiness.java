@@ -47,10 +47,7 @@ public final class Readiness {
   /** The input datasets that must be mutually consistent when the run has no window. */
   private final List<String> joined;
 
-  /**
-   * Whether the consumer also waits for runs that are still writing its inputs. False under the
-   * rules of release 0.4, where any existing data counts as ready.
-   */
+  /** Whether to wait for runs that still write the inputs. Release 0.4's rules do not. */
   private final boolean waitsForWork;
 
   private Readiness(
@@ -166,10 +163,7 @@ public final class Readiness {
     return new Blocker(Blocker.Kind.NO_DATA, dataset, "", 0, text);
   }
 
-  /**
-   * A dataset and time window to check for unfinished writes: either the consumer's own input
-   * ({@code direct}), or a dataset upstream of that input.
-   */
+  /** Data to check for unfinished writes: a {@code direct} input, or one further upstream. */
   private record Source(String dataset, @Nullable DataWindow window, boolean direct) {}
 
   /** Searches upstream for an active, failed or pending run that has yet to write the input. */
@@ -233,9 +227,7 @@ public final class Readiness {
         .map(each -> new Source(source.dataset(), each, source.direct()));
   }
 
-  /**
-   * Picks the blocker to report: an active run, which may be a retry, or else the latest failure.
-   */
+  /** The blocker to report: an active run, which may be a retry, or else the latest failure. */
   private static Optional<Hold> first(Stream<Hold> holds) {
     Hold failed = null;
     for (Iterator<Hold> all = holds.iterator(); all.hasNext(); ) {

@@ -68,9 +68,7 @@ public class ReadinessRules {
     return inbox.entries().all().withWindow();
   }
 
-  /**
-   * Selects the upstream jobs whose names may appear in this job's alerts: those in its namespace.
-   */
+  /** The upstream jobs that this job's alerts may name. */
   public Predicate<String> visibleTo(String job) {
     return FullName.sameNamespace(job);
   }

@@ -4,11 +4,7 @@ import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.job.DatasetUse;
 
-/**
- * The datasets that the runs of one version of a registered job have reported at run time.
- *
- * @param name the job's name
- */
+/** The datasets that runs of one version of the job {@code name} have reported. */
 public record ReportedUse(String name, int version, DatasetUse use) implements DatasetRecord {
   static final int KIND = 4;
 

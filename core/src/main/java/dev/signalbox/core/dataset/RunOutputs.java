@@ -56,9 +56,7 @@ final class RunOutputs {
     return spec.action() instanceof Action.Dbt ? Stream.concat(own, reported(task).stream()) : own;
   }
 
-  /**
-   * The datasets that other tasks of the run write, which are incomplete until these checks pass.
-   */
+  /** The datasets that the run's other tasks write, which are incomplete until checks pass. */
   private Stream<String> checkedOutputs(int task, Action.Checks checks) {
     return checks.checks().stream()
         .filter(check -> !check.warning())
@@ -99,10 +97,7 @@ final class RunOutputs {
         || (now == TaskState.SKIPPED && !Upstream.isBlocked(run, task));
   }
 
-  /**
-   * Whether the task writes the dataset and window that {@code hold} names. If {@code surely} is
-   * false, datasets that the task may only report at run time count too.
-   */
+  /** Unless {@code surely}, datasets that the task may only report at run time count too. */
   boolean writes(int task, Hold hold, boolean surely) {
     return (surely ? known(task) : possible(task)).anyMatch(hold.dataset()::equals)
         && Objects.equals(window(task).orElse(null), hold.window());

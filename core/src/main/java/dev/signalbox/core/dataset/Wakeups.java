@@ -34,11 +34,7 @@ public final class Wakeups {
   /** The most dataset-triggered runs that one command starts. The timer starts the rest later. */
   private static final int TRIGGERED_RUNS_MAX = 1_000;
 
-  /**
-   * A changed time range.
-   *
-   * @param incomplete whether to also recheck pending updates that wait for missing data
-   */
+  /** A changed time range. {@code incomplete} also rechecks updates that wait for data. */
   private record Change(DataWindow.Range times, boolean incomplete) {
     static final Change ANYTHING = new Change(DataWindow.Range.ALL, true);
 
@@ -136,9 +132,7 @@ public final class Wakeups {
     }
   }
 
-  /**
-   * Rechecks the downstream jobs and the job's own backfills, which may have waited for the run.
-   */
+  /** Rechecks downstream jobs and the job's backfills, which may have waited for the run. */
   public void runEnded(Run run) {
     if (run.submission().origin().version() > 0 && state.readinessRules().tracksWork()) {
       scheduledJobs.addAll(state.plans().followersOf(run.spec().name()));
@@ -254,10 +248,7 @@ public final class Wakeups {
     return longestMs + Math.min(WindowIndex.DATE_SLACK_MS, 3 * longestMs);
   }
 
-  /**
-   * Unblocks the job's scheduled run if its inputs are ready. Backfills only get alerts here,
-   * because the timer advances them.
-   */
+  /** Unblocks a ready scheduled run. Backfills only get alerts: the timer advances them. */
   private void checkTimes(RegisteredJob job) {
     BlockedWaits.waitingTick(state, job.name())
         .ifPresent(

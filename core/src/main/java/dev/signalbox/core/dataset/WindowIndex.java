@@ -25,9 +25,7 @@ final class WindowIndex<T> {
     this.items = items;
   }
 
-  /**
-   * Creates an empty index. {@code ties} orders, and so distinguishes, items with equal windows.
-   */
+  /** {@code ties} orders, and so distinguishes, items with equal windows. */
   static <T> WindowIndex<T> empty(Function<T, @Nullable DataWindow> windowOf, Comparator<T> ties) {
     Comparator<T> order =
         (one, other) -> {

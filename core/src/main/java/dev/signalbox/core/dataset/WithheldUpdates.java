@@ -22,20 +22,14 @@ import java.util.stream.Stream;
  * output, so a retry that reuses the task has them too.
  */
 public final class WithheldUpdates {
-  /**
-   * The task output that stores the updates: a JSON array of {@code [dataset, start, end, field,
-   * value, ...]} arrays.
-   */
+  /** Holds a JSON array of {@code [dataset, start, end, field, value, ...]} arrays. */
   private static final String OUTPUT = "withheld_updates";
 
   private static final int FIRST_FIELD = 3;
 
   private WithheldUpdates() {}
 
-  /**
-   * Whether the task's updates wait for data checks. A parent job's checks do not apply inside a
-   * nested job.
-   */
+  /** Whether the updates wait for data checks. A parent's checks do not apply in a nested job. */
   static boolean applyTo(Run run, int task) {
     TaskSpec spec = run.taskSpec(task);
     return CheckedTasks.checkerOf(run.spec(), spec)
@@ -82,10 +76,7 @@ public final class WithheldUpdates {
     return JsonArray.of(items);
   }
 
-  /**
-   * Parses one stored update. A malformed one is ignored, because the updates are stored in an
-   * ordinary task output, which the user's task can overwrite with anything.
-   */
+  /** Ignores a malformed update, because the user's task can overwrite the output. */
   private static Stream<Announcement> parse(List<String> items) {
     if (items.size() < FIRST_FIELD || !Bounds.isName(items.getFirst())) {
       return Stream.empty();

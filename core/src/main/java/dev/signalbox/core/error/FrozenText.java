@@ -8,9 +8,7 @@ public final class FrozenText {
   /** The prefix of the error of a server without a leader. The error code alone is ambiguous. */
   public static final String NO_LEADER = "this server cannot reach a leader";
 
-  /**
-   * The prefix of the error that a server returns to a join request while it has no cluster itself.
-   */
+  /** Begins the error for a join request to a server that has no cluster itself. */
   public static final String NEW_SERVER = "this server is new, and looks for a cluster: ";
 
   /** The text after the id in the error for a revoked server or worker. */

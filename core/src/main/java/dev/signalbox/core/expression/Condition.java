@@ -137,10 +137,7 @@ public sealed interface Condition {
     };
   }
 
-  /**
-   * Whether a referenced value is missing. Namespace variables are excluded, because a missing one
-   * is a configuration error.
-   */
+  /** Ignores namespace variables, because a missing one is a configuration error. */
   private boolean lacksValue(Values values) {
     List<Condition> parts = new ArrayList<>();
     collect(this, parts);

@@ -83,10 +83,7 @@ public final class EarlyVariables {
     return Container.isImage(sample(text.replaceFirst("@(sha256:)?(?=\\$\\{)", ":")));
   }
 
-  /**
-   * Substitutes a run's variables. Returns the text unchanged if one is missing or the result is
-   * too long.
-   */
+  /** Substitutes a run's variables, unless one is missing or the result is too long. */
   public static String replace(String text, Map<String, String> params) {
     try {
       return Resolver.ofVariables(Values.of(params)).text(text);
@@ -116,10 +113,7 @@ public final class EarlyVariables {
         : task;
   }
 
-  /**
-   * Whether the parameter's value is its default and still contains {@code ${vars.NAME}}
-   * references. Such a value can be validated only after they are replaced.
-   */
+  /** Whether the value is a default with variables, and so cannot be validated yet. */
   static boolean isDefault(JobSpec job, String name, String value) {
     return areIn(value) && value.equals(job.params().get(name));
   }

@@ -64,8 +64,8 @@ public record Expression(String path, @Nullable String fallback, List<Filter> fi
                   case "each" -> !task.fanOut().isNone() || !task.get(TaskOption.ITEM).isEmpty();
                   case "state" ->
                       task.get(TaskOption.STATE).containsKey(found.path.split("\\.", -1)[1]);
-                  // "self" reads the outputs of the task's earlier attempts. The first attempt has
-                  // none, so the text counts as a reference only if it has a default.
+                  // "self" needs a default, because the first attempt has no earlier outputs to
+                  // read.
                   case "self" -> found.fallback != null;
                   default -> true;
                 });
@@ -83,7 +83,6 @@ public record Expression(String path, @Nullable String fallback, List<Filter> fi
     return upToDot(0);
   }
 
-  /** Whether this is a simple reference, without field access, default or filter. */
   public boolean isPlain() {
     return fallback == null
         && filters.isEmpty()

@@ -54,10 +54,7 @@ public final class JobParameters {
         || required(spec).contains(name);
   }
 
-  /**
-   * Whether the job accepts parameters of any name. It does if it declares none, because its SQL
-   * may read parameters without declaring them.
-   */
+  /** A job that declares no parameters accepts any, because its SQL may read undeclared ones. */
   private static boolean acceptsAny(JobSpec spec) {
     return spec.params().isEmpty() && spec.parameters().isEmpty();
   }

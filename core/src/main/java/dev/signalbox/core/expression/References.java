@@ -64,10 +64,7 @@ public final class References {
         : Stream.empty();
   }
 
-  /**
-   * All expressions in the task's texts, loop and conditions, as if it had {@link
-   * TaskOption#EXPRESSIONS}.
-   */
+  /** All expressions of the task, as if it had {@link TaskOption#EXPRESSIONS}. */
   public static List<Expression> expressions(TaskSpec task) {
     List<Expression> all = new ArrayList<>(in(task.texts(), task));
     if (!task.fanOut().over().isEmpty()) {

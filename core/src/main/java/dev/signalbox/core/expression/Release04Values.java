@@ -46,10 +46,7 @@ public class Release04Values extends ValueRules {
             .orElse(value.type()));
   }
 
-  /**
-   * Treats stored booleans as untyped. The boolean inputs of approval tasks are stored with their
-   * type, but release 0.4 ignored it.
-   */
+  /** Boolean inputs of approvals are stored with their type, but release 0.4 ignored it. */
   @Override
   ValueType typeOf(Scope scope, String name, ValueType stored) {
     return stored == ValueType.BOOLEAN ? ValueType.UNKNOWN : stored;
@@ -70,10 +67,6 @@ public class Release04Values extends ValueRules {
     return type.basicValueType();
   }
 
-  /**
-   * The value that a loop iterates over. In release 0.4 it loses its type, unless it is JSON or a
-   * task output.
-   */
   @Override
   public TypedValue loopList(String reference, TypedValue value) {
     return value.type() == ValueType.JSON || ValueNames.isOutput(reference)

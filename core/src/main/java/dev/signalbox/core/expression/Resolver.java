@@ -28,19 +28,14 @@ import org.jspecify.annotations.Nullable;
  * <p>A text is replaced in one pass, so a value that contains a reference stays as it is.
  */
 public final class Resolver {
-  /**
-   * The most characters that one substitution may insert for its references. It is twice what Linux
-   * accepts for the arguments and the environment of a process.
-   */
+  /** Per substitution: twice what Linux accepts for a process's arguments and environment. */
   private static final int INSERTED_CHARS_MAX = 4 * 1024 * 1024;
 
   private final Scope scope;
   private final Function<String, Optional<Expression>> grammar;
   private final boolean expressions;
 
-  /**
-   * The tasks whose outputs are read. Needed to split a dotted path into task, output and field.
-   */
+  /** The tasks whose outputs are read, to split a dotted path into task, output and field. */
   private final List<String> sources;
 
   private Resolver(

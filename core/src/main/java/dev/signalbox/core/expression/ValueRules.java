@@ -32,7 +32,6 @@ public class ValueRules {
     return new Comparison(left, right).holds(operator);
   }
 
-  /** Parses a boolean operand. */
   public Optional<Boolean> truth(String text) {
     return Comparison.truth(text);
   }
@@ -65,10 +64,7 @@ public class ValueRules {
     return value.exactJson();
   }
 
-  /**
-   * The value type for a field of an approval form. A text field gets the plain text type, so that
-   * it is never split into list items.
-   */
+  /** The type of an approval's input. Text is plain, so it is never split into list items. */
   public ValueType typeOfInput(Parameter.Type type) {
     return type == Parameter.Type.TEXT ? type.basicValueType() : type.valueType();
   }
@@ -107,10 +103,7 @@ public class ValueRules {
     all.putAll(prefix, outputs);
   }
 
-  /**
-   * Whether the task can store values between runs. An unexpanded for-each task cannot; only the
-   * tasks generated for its items can.
-   */
+  /** Whether the task can store values between runs. In a for-each, only the item tasks can. */
   public boolean hasState(TaskSpec task) {
     return !task.fanOut().isDue();
   }

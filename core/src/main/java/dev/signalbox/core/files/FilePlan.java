@@ -38,11 +38,7 @@ public record FilePlan(
     outputNames = List.copyOf(outputNames);
   }
 
-  /**
-   * The plan for the next attempt of a task.
-   *
-   * @param listsAssets whether a version's job file names its assets by path
-   */
+  /** Plans the next attempt. {@code listsAssets} tests if a job file names assets by path. */
   public static FilePlan of(
       Run run, int task, JobRegistry jobs, Predicate<JobVersion> listsAssets) {
     TaskSpec spec = run.taskSpec(task);

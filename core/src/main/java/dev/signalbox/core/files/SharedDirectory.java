@@ -66,9 +66,7 @@ public record SharedDirectory(
     return new SharedDirectory(assetsIn, assetsListed, sequential, rivals, files);
   }
 
-  /**
-   * Inspects the task's working directory. {@code inputs} are the artifacts that it reads in place.
-   */
+  /** {@code inputs} are the artifacts that the task reads in place. */
   static SharedDirectory of(
       Run run,
       int task,
@@ -169,8 +167,7 @@ public record SharedDirectory(
                 .string(each.producer())
                 .string(each.task())
                 .bool(each.sameJob()));
-    out.varint(reused.size());
-    reused.forEach(each -> each.write(out));
+    out.list(reused, ReusedFiles::write);
     // This field comes last for compatibility: release 0.4.0 neither reads nor writes it.
     out.bool(assetsListed);
   }
@@ -178,12 +175,9 @@ public record SharedDirectory(
   static SharedDirectory read(ByteReader in) {
     String assetsIn = in.string();
     boolean sequential = in.bool();
-    List<Rival> rivals = new ArrayList<>();
-    for (int count = in.count(in.remaining()); count > 0; count--) {
-      rivals.add(new Rival(in.string(), in.string(), in.string(), in.bool()));
-    }
+    List<Rival> rivals = in.list(from -> new Rival(from.string(), from.string(), from.string(), from.bool()));
     List<ReusedFiles> reused =
-        IntStream.range(0, in.count(in.remaining())).mapToObj(_ -> ReusedFiles.read(in)).toList();
+        in.list(ReusedFiles::read);
     boolean assetsListed = in.remaining() > 0 && in.bool();
     return new SharedDirectory(assetsIn, assetsListed, sequential, rivals, reused);
   }

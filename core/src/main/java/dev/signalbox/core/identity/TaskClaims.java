@@ -43,8 +43,7 @@ public record TaskClaims(String subject, Map<String, String> claims) {
         .flatMap(now -> now.version(version))
         .map(JobVersion::source)
         .filter(source -> !source.repository().isEmpty())
-        // Add the git claims only if this version has the run's commit. Its number alone may be
-        // misleading, because a job that is deleted and registered again reuses version numbers.
+        // Compare commits too: a deleted and re-registered job reuses version numbers.
         .filter(source -> nested || source.commit().equals(RunMetadata.of(run).commit()))
         .ifPresent(
             source -> {
@@ -55,10 +54,7 @@ public record TaskClaims(String subject, Map<String, String> claims) {
     return new TaskClaims("namespace:" + namespace + ":job:" + FullName.name(job), claims);
   }
 
-  /**
-   * The task's name as written in its own job. For a task of a nested job, this strips the prefix
-   * that the run adds: the calling task's name and a dot.
-   */
+  /** The task's name without the prefix that the tasks of a nested job get. */
   private static String nameInJob(TaskSpec task) {
     return task.parent().isEmpty()
         ? task.name()

@@ -52,9 +52,7 @@ public sealed interface Action {
   /** Runs as a process or in a container. */
   sealed interface Program extends Action {}
 
-  /**
-   * An action that runs in the SQL process, the separate process that executes database statements.
-   */
+  /** Runs in the separate SQL process, which executes database statements. */
   sealed interface Database extends Program {
     Sql sql();
 

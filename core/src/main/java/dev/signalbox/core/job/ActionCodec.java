@@ -25,10 +25,7 @@ public final class ActionCodec {
   private static final int SQL_WITH_SETUP = 5;
   private static final int JOB = 6;
 
-  /**
-   * The tag that marks a task of a nested job. It is followed by the name of the calling task, and
-   * then by the task's actual action.
-   */
+  /** Marks a task of a nested job. The calling task's name and the actual action follow. */
   static final int PARENT = 7;
 
   private static final int PROBE = 8;
@@ -142,10 +139,7 @@ public final class ActionCodec {
     return rest;
   }
 
-  /**
-   * Builds the action of the placeholder task that remains after a loop is expanded. It has no tag
-   * of its own, so the caller can recognize it only after decoding the whole task.
-   */
+  /** An expanded loop's action has no tag, so only the whole decoded task reveals it. */
   static Action.Loop readLoop(Map<TaskOption<?>, Object> stored) {
     Map<TaskOption<?>, Object> own = new TreeMap<>(stored);
     own.keySet().retainAll(KIND_OPTIONS);

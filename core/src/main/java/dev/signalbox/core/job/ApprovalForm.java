@@ -27,7 +27,6 @@ public record ApprovalForm(List<String> by, List<Parameter> inputs, Map<String, 
     defaults = Bounds.copy(defaults);
   }
 
-  /** Why the values are not a valid answer; empty if they are. */
   public Optional<String> problem(Map<String, String> given) {
     List<String> names = inputs.stream().map(Parameter::name).toList();
     for (String name : given.keySet()) {
@@ -51,9 +50,7 @@ public record ApprovalForm(List<String> by, List<Parameter> inputs, Map<String, 
   }
 
   void write(ByteWriter out) {
-    out.strings(by, by.size()).varint(inputs.size());
-    inputs.forEach(input -> input.write(out));
-    out.map(defaults);
+    out.strings(by, by.size()).list(inputs, Parameter::write).map(defaults);
   }
 
   static ApprovalForm read(ByteReader in) {

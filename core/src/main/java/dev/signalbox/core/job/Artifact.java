@@ -18,10 +18,6 @@ public record Artifact(String task, int depth, Blob archive) {
   }
 
   public static List<Artifact> read(ByteReader in) {
-    List<Artifact> artifacts = new ArrayList<>();
-    for (int count = in.count(in.remaining()); count > 0; count--) {
-      artifacts.add(new Artifact(in.string(), in.count(Integer.MAX_VALUE), Blob.read(in)));
-    }
-    return artifacts;
+    return in.list(from -> new Artifact(from.string(), from.count(Integer.MAX_VALUE), Blob.read(from)));
   }
 }

@@ -27,10 +27,7 @@ public final class Assets {
   /** The maximum number of files per job, excluding those in its archive. */
   public static final int COUNT_MAX = 256;
 
-  /**
-   * The maximum total file size per job, excluding its archive. These files are replicated in the
-   * log and held in memory on every server.
-   */
+  /** Per job, without its archive. These files are in the log and in every server's memory. */
   public static final int BYTES_MAX = 1024 * 1024;
 
   /** The file name suffix of a template. The rendered file's name omits it. */
@@ -47,15 +44,10 @@ public final class Assets {
 
   private final String id;
 
-  /**
-   * The encoded names and contents of the files. Empty if this instance has only the bundle's id.
-   */
+  /** The encoded names and contents of the files. Empty if only the id is known. */
   private final byte[] packed;
 
-  /**
-   * The namespace variables that the files refer to. Computed lazily and cached, because every run
-   * of the job needs them.
-   */
+  /** The namespace variables in the files. Cached, because every run of the job needs them. */
   private volatile @Nullable Set<String> variables;
 
   /** A separately stored archive of the files that are too large or too many for the Raft log. */
@@ -67,11 +59,7 @@ public final class Assets {
     this.packed = packed;
   }
 
-  /**
-   * Packs files.
-   *
-   * @param files by their paths, as the job names them
-   */
+  /** Packs files, which are keyed by their paths as the job names them. */
   public static Assets of(Map<String, byte[]> files) {
     return of(files, null);
   }
@@ -114,7 +102,6 @@ public final class Assets {
     return Collections.unmodifiableSortedMap(files);
   }
 
-  /** The variables that the files refer to. */
   public Set<String> variables() {
     Set<String> known = variables;
     if (known == null) {
@@ -170,12 +157,12 @@ public final class Assets {
 
   /** Whether the job or any of its nested jobs has assets. */
   public static boolean areIn(JobSpec job) {
-    return !job.assets().isNone() || areWithin(job);
+    return !job.assets().isNone() || areInNestedJobs(job);
   }
 
-  private static boolean areWithin(JobSpec job) {
+  private static boolean areInNestedJobs(JobSpec job) {
     return job.tasks().stream()
-        .anyMatch(task -> task.action() instanceof Action.NestedJob sub && !sub.assets().isNone());
+        .anyMatch(task -> task.action() instanceof Action.NestedJob nested && !nested.assets().isNone());
   }
 
   /** Whether the assets of the job and its nested jobs all hold their contents, not only ids. */
@@ -190,8 +177,8 @@ public final class Assets {
   public static void forEach(JobSpec job, Consumer<Assets> action) {
     action.accept(job.assets());
     for (TaskSpec task : job.tasks()) {
-      if (task.action() instanceof Action.NestedJob sub) {
-        action.accept(sub.assets());
+      if (task.action() instanceof Action.NestedJob nested) {
+        action.accept(nested.assets());
       }
     }
   }
@@ -199,14 +186,14 @@ public final class Assets {
   /** Returns the job with {@code change} applied to its assets and those of its nested jobs. */
   public static JobSpec map(JobSpec job, UnaryOperator<Assets> change) {
     JobSpec own = job.assets().isNone() ? job : job.withAssets(change.apply(job.assets()));
-    return areWithin(job)
+    return areInNestedJobs(job)
         ? own.withTasks(own.tasks().stream().map(task -> map(task, change)).toList())
         : own;
   }
 
   private static TaskSpec map(TaskSpec task, UnaryOperator<Assets> change) {
-    return task.action() instanceof Action.NestedJob sub && !sub.assets().isNone()
-        ? task.withAction(sub.withAssets(change.apply(sub.assets())))
+    return task.action() instanceof Action.NestedJob nested && !nested.assets().isNone()
+        ? task.withAction(nested.withAssets(change.apply(nested.assets())))
         : task;
   }
 

@@ -5,12 +5,7 @@ import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.text.Quoting;
 import java.util.HexFormat;
 
-/**
- * A reference to a tar archive that servers store outside the log.
- *
- * @param sha256 of its content, as 64 lower-case hex digits
- * @param bytes its size
- */
+/** A reference to a tar archive stored outside the log. The hash is in lower-case hex. */
 public record Blob(String sha256, long bytes) {
   public static final long BYTES_MAX = 16L << 30;
   public static final int FILES_MAX = 100_000;

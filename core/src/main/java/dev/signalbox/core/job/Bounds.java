@@ -1,5 +1,7 @@
 package dev.signalbox.core.job;
 
+import java.util.Collections;
+import java.util.TreeMap;
 import dev.signalbox.core.text.Spans;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -17,10 +19,7 @@ public final class Bounds {
   /** The maximum size of an argument, variable or parameter. Linux allows 128 KiB for each. */
   public static final int VALUE_BYTES_MAX = 64 * 1024;
 
-  /**
-   * The minimum length of a secret that is masked in task output. A shorter one would also match
-   * ordinary text.
-   */
+  /** Shorter secrets are not masked in task output, because they would match ordinary text. */
   public static final int MASKED_BYTES_MIN = 8;
 
   public static final int ARGV_MAX = 1_000;
@@ -87,10 +86,7 @@ public final class Bounds {
 
   private Bounds() {}
 
-  /**
-   * Whether the text may name a task, or a job or queue in its namespace: letters, digits, dot,
-   * dash, underscore.
-   */
+  /** Whether the text may name a task, or a job or queue within its namespace. */
   public static boolean isName(String text) {
     if (text.isEmpty() || text.length() > NAME_CHARS_MAX || !isWord(text.charAt(0))) {
       return false;
@@ -157,7 +153,7 @@ public final class Bounds {
   public static Map<String, String> copy(Map<String, String> map) {
     return map.isEmpty()
         ? Map.of()
-        : java.util.Collections.unmodifiableMap(new java.util.TreeMap<>(map));
+        : Collections.unmodifiableMap(new TreeMap<>(map));
   }
 
   public static List<String> copy(List<String> list) {

@@ -24,10 +24,7 @@ public record Check(
   /** The name prefix of the task outputs with each check's row count. The check's index follows. */
   public static final String COUNT_OUTPUT = "signalbox_check_";
 
-  /**
-   * The name prefix of the task outputs with a checked table's column names and types. The check's
-   * index follows.
-   */
+  /** Like {@link #COUNT_OUTPUT}, for a checked table's column names and types. */
   public static final String COLUMNS_OUTPUT = "signalbox_columns_";
 
   /**

@@ -42,9 +42,7 @@ public record CopySpec(
     return equals(NONE);
   }
 
-  /**
-   * A target that copies nothing, but stores the models and results of statements like TO TRAIN.
-   */
+  /** A target that copies nothing, but stores the models and results of extended SQL. */
   public static CopySpec ofModels(String datasource) {
     return NONE.withDatasource(datasource);
   }
@@ -67,7 +65,6 @@ public record CopySpec(
     return PathPattern.isValid(path) && path.matches("[^*?\\[]+") && FileKind.of(path).isPresent();
   }
 
-  /** The strings that may contain {@code ${...}} references. */
   public List<String> texts() {
     return isNone() ? List.of() : List.of(load, table, artifact);
   }

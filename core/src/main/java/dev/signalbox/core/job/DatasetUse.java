@@ -7,10 +7,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/**
- * The datasets that a task reads and produces, sorted. A name without a namespace has that of the
- * task's job.
- */
+/** The datasets that a task reads and produces, sorted. Names default to the job's namespace. */
 public record DatasetUse(List<String> reads, List<String> produces) {
   public static final DatasetUse NONE = new DatasetUse(List.of(), List.of());
 

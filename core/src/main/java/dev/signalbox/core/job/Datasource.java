@@ -61,9 +61,7 @@ public final class Datasource {
         || (!FILES.contains(kind(url)) && USER_AND_PASSWORD.matcher(rest).find());
   }
 
-  /**
-   * Whether the URL may contain a password. For unknown schemes, any user info or setting counts.
-   */
+  /** For an unknown scheme, any user info or setting counts as a possible password. */
   public static boolean mayHoldPassword(String url) {
     return holdsPassword(url)
         || (!KNOWN.contains(kind(url)) && (url.indexOf('@') >= 0 || url.indexOf('=') >= 0));
@@ -76,10 +74,7 @@ public final class Datasource {
         : task.get(TaskOption.DATASOURCE);
   }
 
-  /**
-   * Returns a copy of the task with another data source. For a non-SQL task, passing {@link
-   * #DEFAULT} removes its data source.
-   */
+  /** Replaces the task's data source. For a non-SQL task, {@link #DEFAULT} removes it. */
   public static TaskSpec replace(TaskSpec task, String source) {
     if (source.equals(of(task))) {
       return task;
@@ -126,9 +121,7 @@ public final class Datasource {
     return text.substring(text.indexOf(':') + 1).replaceFirst("^(file:)?(//(?=/))?", "");
   }
 
-  /**
-   * Whether the text is a complete URL that anyone may read: no password, ciphertext or reference.
-   */
+  /** Whether this is a URL that anyone may read: no password, ciphertext or reference. */
   public static boolean isPlainUrl(String text) {
     return Bounds.bytes(text) <= BYTES_MAX
         && text.matches("(?!sealed:)[A-Za-z][A-Za-z0-9+_.-]*:\\P{Cntrl}+")

@@ -34,8 +34,8 @@ public record ExitCodes(
   }
 
   static ExitCodes read(ByteReader in) {
-    List<Integer> skip = readCodes(in);
-    List<Integer> noRetry = readCodes(in);
+    List<Integer> skip = in.list(ByteReader::u8);
+    List<Integer> noRetry = in.list(ByteReader::u8);
     Map<Integer, Long> delays = new TreeMap<>();
     while (in.remaining() > 0) {
       delays.put(in.u8(), in.varint());
@@ -43,7 +43,5 @@ public record ExitCodes(
     return new ExitCodes(skip, noRetry, delays);
   }
 
-  private static List<Integer> readCodes(ByteReader in) {
-    return IntStream.range(0, in.count(in.remaining())).mapToObj(_ -> in.u8()).toList();
-  }
+
 }

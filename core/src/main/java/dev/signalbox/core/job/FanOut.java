@@ -56,11 +56,7 @@ public record FanOut(String over, List<String> items, int atMost, String of) {
     return of.equals(task);
   }
 
-  /**
-   * Creates one task per item.
-   *
-   * @param taken the task names in use; the new names are added
-   */
+  /** Creates one task per item, and adds the new names to those that are {@code taken}. */
   public static List<TaskSpec> tasks(TaskSpec task, List<String> items, Set<String> taken) {
     List<TaskSpec> expanded = new ArrayList<>(items.size());
     for (String item : items) {

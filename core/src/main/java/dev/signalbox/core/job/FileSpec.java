@@ -25,10 +25,7 @@ public record FileSpec(
   public static final FileSpec NONE = new FileSpec("", List.of(), null, "", List.of());
   public static final int PATTERNS_MAX = 100;
 
-  /**
-   * The maximum size of a task's SQL file, limited because the whole text is held in memory while
-   * it runs.
-   */
+  /** Limited because the whole text is held in memory while it runs. */
   public static final long SQL_FILE_BYTES_MAX = 256L << 20;
 
   /** The approximate encoded size of an artifact reference, without its task's name. */
@@ -60,7 +57,6 @@ public record FileSpec(
     return new FileSpec(workspace, artifacts, sources, sqlFile, others);
   }
 
-  /** Returns a copy with {@code change} applied to each text that may contain references. */
   FileSpec replaced(UnaryOperator<String> change) {
     return isNone()
         ? this

@@ -33,11 +33,7 @@ public final class FullName {
     return value;
   }
 
-  /**
-   * Resolves a name against a namespace. A name with a slash already has its own namespace.
-   *
-   * @param written the user's input; an invalid name stays invalid
-   */
+  /** Qualifies a name with the namespace, unless it has its own. An invalid name stays invalid. */
   public static String in(String namespace, String written) {
     if (written.startsWith(DEFAULT_PREFIX)) {
       String name = written.substring(DEFAULT_PREFIX.length());
@@ -68,11 +64,7 @@ public final class FullName {
     return fullName.substring(fullName.indexOf('/') + 1);
   }
 
-  /**
-   * Whether a full name matches a filter.
-   *
-   * @param filter a full name; a namespace and a slash, to match all its names; or empty for all
-   */
+  /** The filter is a full name, a namespace with a trailing slash, or empty for all. */
   public static boolean matches(String filter, String fullName) {
     return filter.isEmpty()
         || (filter.endsWith("/")

@@ -73,7 +73,6 @@ public record Identity(
     return text.matches("[\\w.-]{1,100}@[\\w.-]{1,150}");
   }
 
-  /** Describes why these settings are invalid, or is empty if they are valid. */
   public Optional<String> problem() {
     if (files.size() > FILES_MAX) {
       return Optional.of("it has more than " + FILES_MAX + " token files");

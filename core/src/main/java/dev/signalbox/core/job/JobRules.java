@@ -19,9 +19,7 @@ public enum JobRules {
    */
   UNKNOWN("unknown");
 
-  /**
-   * The environment variable that passes a task's rules to its worker, which cannot derive them.
-   */
+  /** Passes a task's rules to its worker, which cannot derive them, in the environment. */
   public static final String VARIABLE = "SIGNALBOX_RULES";
 
   private final String text;
@@ -30,10 +28,7 @@ public enum JobRules {
     this.text = text;
   }
 
-  /**
-   * The release whose behavior the task gets. It is stored per task, because a run can contain the
-   * tasks of nested jobs that chose another release.
-   */
+  /** Rules are stored per task, because a run's nested jobs may have chosen other ones. */
   public static JobRules of(TaskSpec task) {
     JobRules declared = task.get(TaskOption.RULES);
     return declared == UNSET && task.get(TaskOption.PREDATES_LEVEL_5) ? V0_4 : declared;

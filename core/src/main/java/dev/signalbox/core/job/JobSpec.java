@@ -6,15 +6,11 @@ import java.util.stream.Stream;
 
 /**
  * One immutable version of a job. {@code SpecCheck} validates it as a whole.
- *
- * @param name the job's {@link FullName}
+ * @param name a {@link FullName}, as is {@code queue}
  * @param params the parameter defaults
- * @param queue the full name of the job's queue
  * @param timeoutMs for the whole run, from its first attempt's assignment; 0 is none
  * @param tasks in the order they were written; at least one
  * @param parameters the parameters that declare more than a default
- * @param assets the files available to the tasks
- * @param limits the limits on concurrent runs
  */
 public record JobSpec(
     String name,
@@ -55,7 +51,6 @@ public record JobSpec(
         RunLimits.NONE);
   }
 
-  /** Creates a job whose parameters have only defaults, and no declarations. */
   public JobSpec(
       String name, Map<String, String> params, String queue, long timeoutMs, List<TaskSpec> tasks) {
     this(name, params, queue, timeoutMs, tasks, List.of());
@@ -65,7 +60,6 @@ public record JobSpec(
     return new JobSpec(name, Map.of(), QUEUE_DEFAULT, 0, List.of(tasks));
   }
 
-  /** Returns a copy with another name, queue and timeout. */
   public JobSpec as(String otherName, String otherQueue, long otherTimeoutMs) {
     return new JobSpec(
         otherName, params, otherQueue, otherTimeoutMs, tasks, parameters, assets, limits);

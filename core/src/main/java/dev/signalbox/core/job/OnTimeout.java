@@ -4,9 +4,6 @@ package dev.signalbox.core.job;
 public enum OnTimeout {
   FAIL,
   SKIP,
-  /**
-   * The task succeeds. Only allowed for tasks that wait. An approval task then outputs the default
-   * values of its form.
-   */
+  /** Only for tasks that wait. An approval then outputs the default values of its form. */
   SUCCEED
 }

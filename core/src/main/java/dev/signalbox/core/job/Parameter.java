@@ -19,11 +19,7 @@ import java.util.OptionalLong;
 
 /**
  * The declaration of a job parameter, apart from its default. Without a default, it is required.
- *
- * @param type the type of its values
- * @param choices the allowed values; empty allows any
- * @param help a description for users
- * @param constraints further limits on its values
+ * Empty {@code choices} allow any value.
  */
 public record Parameter(
     String name, Type type, List<String> choices, String help, Constraints constraints) {
@@ -150,10 +146,7 @@ public record Parameter(
         : Optional.of(each + "a match for " + constraints.pattern());
   }
 
-  /**
-   * Whether the value is one of the allowed choices. JSON values are compared regardless of field
-   * order and whitespace.
-   */
+  /** JSON values are compared regardless of field order and whitespace. */
   private boolean isChoice(String value) {
     return type.isJson()
         ? choices.stream().map(JsonArray::canonical).anyMatch(JsonArray.canonical(value)::equals)

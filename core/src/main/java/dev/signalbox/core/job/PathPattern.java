@@ -57,9 +57,7 @@ public record PathPattern(List<String> names) {
     return false;
   }
 
-  /**
-   * The matcher's state: element i is true if the pattern's first i segments can match the path.
-   */
+  /** Element i is true if the pattern's first i segments can match the path. */
   private boolean[] states(String path) {
     boolean[] reached = new boolean[names.size() + 1];
     reached[0] = true;

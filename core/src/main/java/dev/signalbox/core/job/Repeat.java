@@ -24,10 +24,7 @@ public record Repeat(String until, long everyMs, int atMost, long timeoutMs, boo
     return until.isEmpty();
   }
 
-  /**
-   * The delay before the next repetition. It exceeds {@code everyMs} if the repetitions would
-   * otherwise run out before the timeout.
-   */
+  /** Exceeds {@code everyMs} if the repetitions would otherwise run out before the timeout. */
   public long delayMs(long elapsedMs) {
     return timeoutMs == 0
         ? everyMs

@@ -25,10 +25,7 @@ public record Resources(SortedMap<String, Long> amounts) implements Comparable<R
   public static final String MEMORY = "memory";
   public static final String GPU = "gpu";
 
-  /**
-   * The resource name that limits an attempt's processes and threads. It is only a limit: unlike
-   * CPUs and memory, it is not taken from a worker's capacity.
-   */
+  /** Limits an attempt's processes and threads. It is not taken from a worker's capacity. */
   public static final String PROCESSES = "processes";
 
   public static final Resources NONE = of(Map.of());
@@ -38,10 +35,7 @@ public record Resources(SortedMap<String, Long> amounts) implements Comparable<R
   /** The maximum number of GPUs, because an attempt's GPUs are stored as a bit mask in a long. */
   public static final int GPUS_MAX = Long.SIZE;
 
-  /**
-   * The smallest memory amount allowed, which is Docker's minimum. A smaller number is most likely
-   * a size whose unit was forgotten.
-   */
+  /** Docker's minimum. A smaller number is most likely a size whose unit was forgotten. */
   private static final long MEMORY_BYTES_MIN = 6L << 20;
 
   /** With these maximums, the sum over all live attempts fits a long. */
@@ -93,7 +87,6 @@ public record Resources(SortedMap<String, Long> amounts) implements Comparable<R
     return amount;
   }
 
-  /** Describes why the amounts are invalid, or is empty if they are valid. */
   public Optional<String> problem() {
     if (amounts.size() > NAMES_MAX) {
       return Optional.of("there are more than " + NAMES_MAX + " kinds of resources");

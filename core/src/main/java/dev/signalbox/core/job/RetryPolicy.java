@@ -25,12 +25,7 @@ public record RetryPolicy(
         in.count(Bounds.RETRIES_MAX), in.varint(), in.f64(), in.varint(), in.f64());
   }
 
-  /**
-   * The delay before the next attempt.
-   *
-   * @param failed attempts that have ended so far, 1 or more
-   * @param random a value from 0 to 1 for the jitter
-   */
+  /** The delay after {@code failed} attempts (at least 1). {@code random} is from 0 to 1. */
   public long delayMs(int failed, double random) {
     double delay = delayMs * Math.pow(Math.max(1, multiplier), failed - 1.0);
     double bounded =

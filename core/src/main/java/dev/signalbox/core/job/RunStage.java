@@ -15,10 +15,7 @@ import java.util.Optional;
 public record RunStage(Kind kind, int runs) {
   public static final String VARIABLE = "SIGNALBOX_TO_RUN_STAGE";
 
-  /**
-   * The environment variable with the SQL program's working directory, for a generated task that
-   * itself runs in a private directory.
-   */
+  /** The SQL program's working directory, for a generated task that runs in a private one. */
   public static final String WORKDIR_VARIABLE = "SIGNALBOX_TO_RUN_WORKDIR";
 
   /**
@@ -27,22 +24,13 @@ public record RunStage(Kind kind, int runs) {
    */
   public static final String EARLIER_VARIABLE = "SIGNALBOX_TO_RUN_EARLIER";
 
-  /**
-   * The environment variable that names the SQL task whose data source the worker passes to the
-   * container of a {@code TO RUN} statement.
-   */
+  /** Names the SQL task whose data source the worker passes to a TO RUN container. */
   public static final String SOURCE_TASK_VARIABLE = "SIGNALBOX_TO_RUN_SOURCE_TASK";
 
-  /**
-   * The environment variable that names the container's input file, which has the rows that a
-   * {@code SELECT ... TO RUN} statement selected.
-   */
+  /** Names the container's input file, which has the rows that the statement selected. */
   public static final String INPUT_VARIABLE = "SIGNALBOX_TO_RUN_INPUT";
 
-  /**
-   * The environment variable that lists, comma-separated, the container's output files: one for
-   * each table in the statement's {@code INTO} clause.
-   */
+  /** The container's output files, comma-separated: one for each table after INTO. */
   public static final String OUTPUT_VARIABLE = "SIGNALBOX_TO_RUN_OUTPUT";
 
   public static final String IMAGE_VARIABLE = "SQLFLOW_TO_RUN_IMAGE";
@@ -53,9 +41,7 @@ public record RunStage(Kind kind, int runs) {
   public enum Kind {
     /** Runs the SQL statements up to the next {@code TO RUN} statement, which runs a container. */
     SQL,
-    /**
-     * Writes the rows that the next {@code TO RUN} statement selects to its container's input file.
-     */
+    /** Writes the rows that the next TO RUN statement selects to the container's input file. */
     EXPORT,
     /** Loads the container's output files into the tables that {@code TO RUN ... INTO} names. */
     IMPORT;

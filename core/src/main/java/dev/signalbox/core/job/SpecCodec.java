@@ -12,9 +12,7 @@ import java.util.List;
  * is frozen: new fields are {@link TaggedFields}, for a task through {@link TaskOption}.
  */
 public final class SpecCodec {
-  /**
-   * A marker in the position of the job name, meaning that assets follow. It is not a valid name.
-   */
+  /** An invalid job name, which is written in the name's position if assets follow. */
   private static final String ASSETS = "/";
 
   private static final int HAS_RETRY = 1;
@@ -33,16 +31,15 @@ public final class SpecCodec {
       spec.assets().write(out.string(ASSETS));
     }
     if (!spec.limits().isNone()) {
-      // The optional run limits precede the job's name. An empty string, never a valid name,
-      // followed by 0 tells the decoder that they follow; a positive count would introduce
-      // parameters.
+      // An empty string, never a valid job name, marks an optional section before the name. It is
+      // followed by 0 for run limits, or by the number of parameters.
       RunLimits limits = spec.limits();
       out.string("").varint(0).string(limits.key());
       out.varint(limits.atMost()).u8(limits.whenFull().ordinal());
       out.varint(limits.expectedMs()).varint(limits.deadlineMs());
     }
     if (!spec.parameters().isEmpty()) {
-      writeParameters(spec.parameters(), out);
+      out.string("").list(spec.parameters(), Parameter::write);
     }
     out.string(spec.name()).map(spec.params()).string(spec.queue()).varint(spec.timeoutMs());
     out.varint(spec.tasks().size());
@@ -76,16 +73,12 @@ public final class SpecCodec {
       tasks.add(readTask(in));
     }
     // Share one string instance among the many runs in the default queue.
-    String line = queue.equals(JobSpec.QUEUE_DEFAULT) ? JobSpec.QUEUE_DEFAULT : queue;
+    String sharedQueue = queue.equals(JobSpec.QUEUE_DEFAULT) ? JobSpec.QUEUE_DEFAULT : queue;
     TaskGraph graph = TaskGraph.of(tasks);
-    return new JobSpec(name, params, line, timeoutMs, graph, parameters, assets, limits);
+    return new JobSpec(name, params, sharedQueue, timeoutMs, graph, parameters, assets, limits);
   }
 
-  /** Writes the parameters before the job name. An empty string, never a valid name, marks them. */
-  private static void writeParameters(List<Parameter> parameters, ByteWriter out) {
-    out.string("").varint(parameters.size());
-    parameters.forEach(parameter -> parameter.write(out));
-  }
+
 
   private static RunLimits readLimits(ByteReader in) {
     return new RunLimits(

@@ -5,10 +5,7 @@ public final class SqlSteps {
   /** The environment variable with the number of the first SQL statement to run, if it is not 1. */
   public static final String FROM_VARIABLE = "SIGNALBOX_SQL_FROM";
 
-  /**
-   * The environment variable with the number of the last SQL statement to run, if it is not the
-   * program's last.
-   */
+  /** Like {@link #FROM_VARIABLE} for the last statement, if it is not the program's last. */
   public static final String TO_VARIABLE = "SIGNALBOX_SQL_TO";
 
   /** The output in which an unfinished attempt names the first statement that is still to run. */

@@ -7,10 +7,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/**
- * Names the dataset of a table, in the same way for SQL, copies and dbt. Users' triggers depend on
- * these names.
- */
+/** Names a table's dataset, alike for SQL, copies and dbt. Users' triggers rely on the names. */
 public final class TableDataset {
   private static final Pattern VARIABLE = Pattern.compile("\\$\\{vars\\.([\\w.-]+)}");
   private static final Pattern DEFAULT_SCHEMA =
@@ -33,10 +30,7 @@ public final class TableDataset {
         : prefix(plain(source)).map(prefix -> valid(own.startsWith(prefix) ? own : prefix + own));
   }
 
-  /**
-   * Removes a default schema ({@code main}, {@code public} or {@code dbo}) from a table name, which
-   * must be in lower case.
-   */
+  /** The table name must be in lower case. */
   public static String withoutDefaultSchema(String table) {
     return DEFAULT_SCHEMA.matcher(table).replaceFirst("");
   }

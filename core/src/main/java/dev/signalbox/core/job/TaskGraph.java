@@ -28,12 +28,7 @@ public final class TaskGraph extends AbstractList<TaskSpec> implements RandomAcc
     this.tasks = tasks;
   }
 
-  /**
-   * The cached indexes.
-   *
-   * @param places task indexes by name
-   * @param dependents for each task index, the indexes of the tasks that depend on it
-   */
+  /** {@code places} maps names to task indexes, by which {@code dependents} is indexed. */
   private record Lookup(
       Map<String, Integer> places,
       List<List<Integer>> dependents,
@@ -76,7 +71,6 @@ public final class TaskGraph extends AbstractList<TaskSpec> implements RandomAcc
         : Stream.concat(dependents(place).stream(), others.stream()).toList();
   }
 
-  /** The indexes of the task's direct dependencies. */
   public List<Integer> needs(int place) {
     return get(place).needs().stream().map(this::place).filter(need -> need >= 0).toList();
   }
@@ -117,15 +111,15 @@ public final class TaskGraph extends AbstractList<TaskSpec> implements RandomAcc
   }
 
   private Lookup lookup() {
-    Lookup made = lookup;
-    if (made == null) {
-      made = look();
-      lookup = made;
+    Lookup cached = lookup;
+    if (cached == null) {
+      cached = buildLookup();
+      lookup = cached;
     }
-    return made;
+    return cached;
   }
 
-  private Lookup look() {
+  private Lookup buildLookup() {
     Map<String, Integer> places = LinkedHashMap.newLinkedHashMap(tasks.size());
     Map<String, List<Integer>> readers = new TreeMap<>();
     List<List<Integer>> dependents = new ArrayList<>(tasks.size());

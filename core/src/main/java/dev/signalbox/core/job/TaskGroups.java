@@ -63,7 +63,6 @@ public final class TaskGroups {
     return !names.isEmpty() && lineage(task).stream().anyMatch(names::contains);
   }
 
-  /** Whether the task is an item of a loop. */
   public boolean isItem(TaskSpec task) {
     return !loop(task).isEmpty();
   }

@@ -30,19 +30,13 @@ public final class TaskOption<T> implements Comparable<TaskOption<?>> {
           FileSpec::write,
           FileSpec::bytes);
 
-  /**
-   * Whether the task's {@code ${...}} references may use field access, defaults and filters. If
-   * not, a reference with that syntax is left as literal text.
-   */
+  /** Whether references may use fields, defaults and filters. If not, those are literal text. */
   public static final TaskOption<Boolean> EXPRESSIONS = flag(2, Feature.EXPRESSIONS);
 
   /** The upstream tasks whose outputs this task reads, named relative to its own job. */
   public static final TaskOption<List<String>> READS = texts(3, Feature.EXPRESSIONS);
 
-  /**
-   * The for-each item that this task was generated for, as a single-element list; empty if none is
-   * recorded. Expressions read it as {@code each}.
-   */
+  /** The task's for-each item, which expressions read as {@code each}. At most one element. */
   public static final TaskOption<List<String>> ITEM = texts(4, Feature.EXPRESSIONS);
 
   /** Whether the task may fail without failing the run. */
@@ -153,9 +147,7 @@ public final class TaskOption<T> implements Comparable<TaskOption<?>> {
   /** The variables that the task may set. */
   public static final TaskOption<List<String>> SETS_VARS = texts(33, Feature.TASK_VARIABLES);
 
-  /**
-   * Whether later tasks get this task's artifacts even if its last attempt exited with an error.
-   */
+  /** Whether later tasks get this task's artifacts even if it exited with an error. */
   public static final TaskOption<Boolean> ARTIFACTS_ALWAYS = flag(34, Feature.FAILURE_ARTIFACTS);
 
   /**
@@ -165,9 +157,7 @@ public final class TaskOption<T> implements Comparable<TaskOption<?>> {
   public static final TaskOption<Resources> RESOURCES =
       of(35, Feature.RESOURCES, Resources.NONE, Resources::read, Resources::write);
 
-  /**
-   * The task's memory doubles after each out-of-memory attempt, up to these bytes; 0 disables it.
-   */
+  /** Memory doubles after each out-of-memory attempt, up to these bytes; 0 disables that. */
   public static final TaskOption<Long> MEMORY_MAX =
       of(36, Feature.RESOURCES, 0L, ByteReader::varint, (bytes, out) -> out.varint(bytes));
 
@@ -187,9 +177,7 @@ public final class TaskOption<T> implements Comparable<TaskOption<?>> {
           in -> in.oneOf(JobRules.values()),
           (rules, out) -> out.u8(rules.ordinal()));
 
-  /**
-   * Whether the job or run predates feature level 5, and so defaults to the rules of release 0.4.
-   */
+  /** Whether the job or run predates level 5, and so defaults to the rules of release 0.4. */
   public static final TaskOption<Boolean> PREDATES_LEVEL_5 = flag(40, Feature.JOB_RULES);
 
   private final TaggedFields.Field field;

@@ -10,10 +10,7 @@ public final class TaskRenames {
   private final JobSpec job;
   private final Map<String, String> byOldName = new TreeMap<>();
 
-  /**
-   * Collects the job's {@code renamed-from} keys. The job must be as it was submitted, without the
-   * tasks that loops and nested jobs add at run time.
-   */
+  /** The job must be as submitted, without the tasks that loops and nested jobs add later. */
   public TaskRenames(JobSpec job) {
     this.job = job;
     TaskGroups groups = null;

@@ -13,21 +13,13 @@ import java.util.function.UnaryOperator;
 /**
  * A task of a job: its action, dependencies and settings. The components are frozen, because their
  * stored layout is. A new field is a {@link TaskOption}.
- *
  * @param name unique in its job
  * @param needs names of the tasks that must end first
- * @param when the rules and condition for starting
- * @param action what to do
- * @param env the environment variables
  * @param workdir an absolute path, or empty for a private directory per attempt
- * @param retry when to try again
  * @param timeoutMs per attempt; 0 is none
  * @param graceMs the time between SIGTERM and SIGKILL
- * @param limits the operating system limits
  * @param input whether the task reads input that clients send while it runs
  * @param runsOn labels that its worker must have
- * @param container the container to run in
- * @param fanOut the for-each loop, if any
  * @param parent the calling task, if this task belongs to a nested job; else empty
  * @param options the options that differ from their defaults; see {@link #get}
  */
@@ -58,7 +50,6 @@ public record TaskSpec(
     options = options.isEmpty() ? Map.of() : Collections.unmodifiableMap(new TreeMap<>(options));
   }
 
-  /** Creates a task that runs on any worker, once all its dependencies have succeeded. */
   public TaskSpec(
       String name,
       List<String> needs,
@@ -170,14 +161,12 @@ public record TaskSpec(
         container, fanOut, parent, options);
   }
 
-  /** Returns a copy that accepts input from clients while it runs. */
   public TaskSpec withInput() {
     return new TaskSpec(
         name, needs, when, action, env, workdir, retry, timeoutMs, graceMs, limits, true, runsOn,
         container, fanOut, parent, options);
   }
 
-  /** The same task for workers with these labels only. */
   public TaskSpec withRunsOn(String... labels) {
     List<String> where = List.of(labels);
     return new TaskSpec(
@@ -311,9 +300,7 @@ public record TaskSpec(
     return action instanceof Action.Delay(long ms) ? ms : timeoutMs;
   }
 
-  /**
-   * Whether this task is a repeating nested job, or one repetition of it (stored as a loop item).
-   */
+  /** Whether this is a repeating nested job, or one repetition (stored as a loop item). */
   public boolean isRound() {
     return get(TaskOption.REPEAT).inRounds();
   }
@@ -331,10 +318,7 @@ public record TaskSpec(
     return ListLoopCodec.write(this, loop);
   }
 
-  /**
-   * Returns the task without {@link TaskOption#LIST_LOOP} if the feature level is below 5. Those
-   * levels cannot store which loop generated a task, and infer it from the task's name.
-   */
+  /** Levels below 5 cannot store {@link TaskOption#LIST_LOOP}, and infer it from the name. */
   public TaskSpec storableAt(FeatureLevel level) {
     return level.has(Feature.TYPED_VALUES) ? this : with(TaskOption.LIST_LOOP, List.of());
   }

@@ -16,7 +16,6 @@ import java.util.stream.Collectors;
  * @param condition an additional condition in the syntax of {@code Condition.parse}, or empty
  */
 public record Trigger(List<TriggerRule> rules, String condition) {
-  /** Starts the task once all its dependencies have succeeded. */
   public static final Trigger SUCCESS = new Trigger(TriggerRule.ALL_SUCCEEDED, "");
 
   private static final TaggedFields.Schema FIELDS = new TaggedFields.Schema();

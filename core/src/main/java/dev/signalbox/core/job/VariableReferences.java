@@ -21,10 +21,7 @@ public final class VariableReferences {
       Pattern.compile(
           "(?i:getvariable\\s*\\(\\s*'|'signalbox\\.|@['\"`])vars\\." + NAME + "['\"`]");
 
-  /**
-   * The table through which SQLite programs read variables. Any query may read it, so there is no
-   * fixed syntax to search for.
-   */
+  /** SQLite programs read variables from this table, with no fixed syntax to search for. */
   private static final String SQLITE_TABLE = "signalbox_params";
 
   private static final Pattern OF_TEMPLATE = Pattern.compile("(?s)\\{[{%].*?[%}]\\}");
@@ -50,11 +47,7 @@ public final class VariableReferences {
     }
   }
 
-  /**
-   * Adds the variables that a script or SQL program reads.
-   *
-   * @param exact skips SQL strings such as 'vars.csv' that may be something else
-   */
+  /** Adds the variables that the code reads. {@code exact} skips SQL strings like 'vars.csv'. */
   public static void inAction(Action action, boolean exact, Set<String> names) {
     if (action instanceof Action.Script script) {
       find(ENVIRONMENT, IN_SCRIPT, script.text(), names);

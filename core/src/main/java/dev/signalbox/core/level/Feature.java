@@ -5,17 +5,11 @@ package dev.signalbox.core.level;
  * may use it only from that level on, when all its servers and workers support it.
  */
 public enum Feature {
-  /**
-   * References such as {@code ${vars.NAME}} are substituted. At earlier feature levels, they are
-   * literal text.
-   */
+  /** References such as {@code ${vars.NAME}} are literal text at earlier levels. */
   REFERENCES(FeatureLevel.L2, "references to variables, secrets and task outputs"),
   SILENT_ATTEMPTS(FeatureLevel.L2, "attempts that record whether they wrote output"),
 
-  /**
-   * SQL tasks keep the options {@code parallel} and {@code retry: statement}. Feature level 1 had
-   * them too, but level 2 ignores them, so they require level 3.
-   */
+  /** Level 1 had these options too, but level 2 ignores them. */
   SQL_OPTIONS(FeatureLevel.L3, "the SQL options \"parallel\" and \"retry: statement\""),
   RECORDED_LEVEL(FeatureLevel.L3, "the feature level in snapshots"),
   WORKER_POLICY(FeatureLevel.L3, "draining"),
@@ -42,10 +36,7 @@ public enum Feature {
    */
   LARGE_CLUSTERS(FeatureLevel.L3, "placement and lease renewal for many workers"),
 
-  /**
-   * The state machine recognizes a command that a follower resends to the leader. At earlier
-   * feature levels, a resent command may be applied twice.
-   */
+  /** At earlier levels, a command that a follower resends may be applied twice. */
   FORWARDED_COMMANDS(FeatureLevel.L4, "forwarded commands that take effect once"),
   /**
    * A retry submits the whole job, with the earlier task results to reuse. At earlier feature
@@ -58,10 +49,7 @@ public enum Feature {
    * for an upstream run that was cancelled in favor of a newer one.
    */
   WINDOW_DEPENDENCIES(FeatureLevel.L4, "dependencies between jobs by their windows"),
-  /**
-   * Failure and recovery alerts are tracked separately for each concurrency key and backfill of a
-   * job. At earlier feature levels, all runs of a job share one failure status.
-   */
+  /** At earlier levels, all runs of a job share one failure status. */
   KEYED_FAILURES(FeatureLevel.L4, "alerts for each concurrency key and backfill"),
   BACKFILL_PARAMS(FeatureLevel.L4, "parameters for backfills"),
   EXPRESSIONS(FeatureLevel.L4, "typed parameters, and references with fields, defaults or filters"),

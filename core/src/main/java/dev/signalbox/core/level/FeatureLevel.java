@@ -7,9 +7,7 @@ import java.util.Optional;
  * entry by the rules under which it was written. The level is replicated state and only rises.
  */
 public enum FeatureLevel {
-  /**
-   * Release 0.1.0. Used only to replay old logs: a server raises the level before it accepts work.
-   */
+  /** Release 0.1.0. Only for replay: a server raises the level before it accepts work. */
   L1,
   /** Release 0.2.0. */
   L2,

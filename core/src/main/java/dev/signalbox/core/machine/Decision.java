@@ -21,11 +21,7 @@ public sealed interface Decision {
   /** A duplicate submission: the same request id and body already created this run. */
   record Existing(RunId run) implements Decision {}
 
-  /**
-   * The command changed nothing.
-   *
-   * @param detail the offending value or a message, for display to users
-   */
+  /** The command changed nothing. The detail is the offending value or a message for users. */
   record Rejected(Reason reason, String detail) implements Decision {}
 
   /** Why a command was rejected. Servers exchange the ordinals, so only append constants. */
@@ -81,9 +77,7 @@ public sealed interface Decision {
     TOO_MANY_AUTH_RECORDS,
     /** A late copy of a forwarded command, which its sender no longer waits for. */
     ABANDONED,
-    /**
-     * Any other rejection. {@link Rejected#detail} has the whole message, including its error code.
-     */
+    /** Any other rejection. The detail is the whole message, including its error code. */
     CODED
   }
 }

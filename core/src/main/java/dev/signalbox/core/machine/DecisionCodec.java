@@ -41,11 +41,7 @@ public final class DecisionCodec {
     return out.toByteArray();
   }
 
-  /**
-   * Reads what {@link #encode} wrote.
-   *
-   * @throws MalformedException if the bytes are not a valid decision
-   */
+  /** Throws a {@link MalformedException} if the bytes are not a valid decision. */
   public static Decision decode(byte[] bytes) {
     ByteReader in = new ByteReader(bytes);
     int kind = in.u8();

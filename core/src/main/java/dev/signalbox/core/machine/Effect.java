@@ -28,8 +28,7 @@ public sealed interface Effect {
       case RunEvent.AttemptStopRequested e -> Optional.of(stop(after, e.task()));
       case RunEvent.AttemptEnded e -> {
         Attempt attempt = after.task(e.task()).last().orElseThrow();
-        // ForgetAttempt makes the worker delete the attempt's Kubernetes pod, so do not send it if
-        // the task's next attempt takes over that pod.
+        // ForgetAttempt would delete the Kubernetes pod that the next attempt takes over.
         yield Adoption.isHandedOver(attempt)
             ? Optional.empty()
             : Optional.of(new ForgetAttempt(after.key(e.task(), attempt), attempt.worker()));

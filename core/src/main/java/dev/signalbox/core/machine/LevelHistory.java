@@ -21,9 +21,7 @@ import java.util.List;
  * @param raises oldest first
  */
 public record LevelHistory(FeatureLevel first, List<Raise> raises) {
-  /**
-   * An upgrade to {@code level}, which applies to the run numbered {@code firstRun} and later runs.
-   */
+  /** An upgrade to {@code level}, which applies to runs from number {@code firstRun} on. */
   public record Raise(FeatureLevel level, long firstRun) {}
 
   public LevelHistory {
@@ -66,10 +64,7 @@ public record LevelHistory(FeatureLevel first, List<Raise> raises) {
     return own == JobRules.UNSET && predatesLevel5() ? JobRules.UNKNOWN : own;
   }
 
-  /**
-   * Marks a finished run that was submitted below feature level 5 as following the rules of release
-   * 0.4, under which it ran. Other runs are returned unchanged.
-   */
+  /** Marks a finished run from below level 5 as having followed the rules of release 0.4. */
   public Run withRules(Run finished) {
     return active().has(Feature.JOB_RULES) && of(finished.id()).isBelow(FeatureLevel.L5)
         ? finished.predatingLevel5()

@@ -26,10 +26,7 @@ public interface StateView {
   /** The timestamp of the last applied log entry. Unlike {@link #clockMs}, it never decreases. */
   long timeMs();
 
-  /**
-   * The wall time of the last entry, in milliseconds since 1970. All times in runs are of this
-   * clock.
-   */
+  /** The last entry's wall time, in milliseconds since 1970. All times in runs use this clock. */
   long clockMs();
 
   /** The live runs by number. Any thread may read them. */

@@ -14,10 +14,6 @@ public record ChangeNote(RunNote note) implements Command {
     note.write(out.u8(TAG));
   }
 
-  /**
-   * Decodes the command that the type tag identifies. Returns null if this type does not declare
-   * that tag.
-   */
   public static @Nullable Command read(int tag, ByteReader in) {
     return tag == TAG ? new ChangeNote(RunNote.read(in)) : null;
   }

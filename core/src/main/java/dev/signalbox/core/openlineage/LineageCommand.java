@@ -31,10 +31,6 @@ public sealed interface LineageCommand extends Command {
     }
   }
 
-  /**
-   * Decodes the command that the type tag identifies. Returns null if this type does not declare
-   * that tag.
-   */
   static @Nullable Command read(int tag, ByteReader in) {
     return switch (tag) {
       case EnableLineage.TAG -> new EnableLineage(in.bool());

@@ -16,9 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * Adds a run's lineage events in the command that starts or ends it, so that a crash loses none.
- */
+/** Adds lineage events in the command that starts or ends a run, so that a crash loses none. */
 public final class LineageDecisions {
   private LineageDecisions() {}
 

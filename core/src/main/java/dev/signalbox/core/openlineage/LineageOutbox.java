@@ -9,9 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/**
- * The events that the endpoint has not accepted yet, oldest first. Read it with the state's lock.
- */
+/** The events that the endpoint has yet to accept, oldest first. Readers need the state's lock. */
 public final class LineageOutbox {
   /**
    * The outbox size above which new runs get no events. Runs that already have a START event can

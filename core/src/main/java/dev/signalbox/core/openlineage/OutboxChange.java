@@ -15,9 +15,6 @@ public sealed interface OutboxChange {
   /** This many events of a finished run were dropped because the outbox was full. */
   record Overflowed(RunId run, int events, long timeMs) implements OutboxChange {}
 
-  /**
-   * The events numbered below {@code next} have left the outbox. {@code dropped} means that the
-   * last of them was discarded instead of delivered.
-   */
+  /** The effect of {@link LineageCommand.LineageSent}. */
   record Sent(long next, boolean dropped, long timeMs) implements OutboxChange {}
 }

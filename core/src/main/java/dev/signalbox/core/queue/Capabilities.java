@@ -11,11 +11,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/**
- * The results of a worker's capability checks.
- *
- * @param results why the worker lacks each capability; an empty string for those that it has
- */
+/** For each capability that a worker checked, why it lacks it; empty text if it has it. */
 public record Capabilities(SortedMap<Capability, String> results) {
   public static final Capabilities NONE = new Capabilities(new TreeMap<>());
   private static final int PROBLEM_CHARS_MAX = 300;

@@ -8,10 +8,7 @@ import java.util.List;
 
 /** A machine feature that a namespace policy requires. Workers check it and report the result. */
 public record Capability(Kind kind, String name) implements Comparable<Capability> {
-  /**
-   * The kinds of capability. Do not reorder or rename them: ordinals are stored on disk, and names
-   * are sent to workers.
-   */
+  /** Do not reorder or rename: ordinals are stored on disk, and names are sent to workers. */
   public enum Kind {
     /** The worker can start processes as this OS user. */
     USER,

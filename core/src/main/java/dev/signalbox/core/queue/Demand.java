@@ -11,11 +11,7 @@ import java.util.TreeSet;
 
 /** The ready tasks and queued runs that have the same {@link Requirements}. */
 final class Demand {
-  /**
-   * The key of a ready queue.
-   *
-   * @param queue the queue name for queued runs; empty for tasks of started runs
-   */
+  /** The key of a ready queue. {@code queue} is empty for the tasks of started runs. */
   record QueueKey(String queue, String namespace) implements Comparable<QueueKey> {
     @Override
     public int compareTo(QueueKey other) {

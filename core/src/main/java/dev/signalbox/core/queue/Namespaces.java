@@ -52,7 +52,6 @@ public final class Namespaces {
     }
   }
 
-  // ---- fair share ----------------------------------------------------------------------------
 
   long aheadAtSlots(String namespace) {
     return ahead(SLOTS, namespace);
@@ -66,10 +65,7 @@ public final class Namespaces {
     return ahead(keyOf(worker), namespace);
   }
 
-  /**
-   * The key of a worker's fair-share usage in a map that is otherwise keyed by queue name. The
-   * space prevents collisions, because queue names have none.
-   */
+  /** A worker's key in {@code shares}. It cannot collide, because queue names have no spaces. */
   private static String keyOf(WorkerId worker) {
     return "worker " + worker.value();
   }
@@ -122,7 +118,6 @@ public final class Namespaces {
     shares.remove(queue);
   }
 
-  // ---- snapshots -----------------------------------------------------------------------------
 
   /** Whether all of this state can be derived from the live runs. */
   public boolean isPlain() {

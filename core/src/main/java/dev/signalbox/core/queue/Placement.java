@@ -159,10 +159,7 @@ public final class Placement {
     return allowed;
   }
 
-  /**
-   * Chooses the next task that needs no worker slot, such as a timer or an approval, and its
-   * worker.
-   */
+  /** Places the next task that needs no worker slot, such as a timer or an approval. */
   private static Optional<Choice> waits(ReadyQueues readyQueues, EligibleWorkers workers) {
     Choice next = null;
     for (Demand demand : readyQueues.demands()) {

@@ -163,8 +163,7 @@ public final class QueueDecisions {
   }
 
   static Decision forget(Step<? extends QueueView> step, WorkerId server) {
-    // Discard the removed server's recorded heap size only if its worker is no longer registered.
-    // The size is reported only on registration, so a registered worker would not report it again.
+    // Keep the heap size of a registered worker, because it is reported only on registration.
     if (step.state().worker(server).isEmpty()) {
       step.emit(new QueueEvent.ServerForgotten(server.value()));
     }

@@ -81,10 +81,7 @@ public final class Quotas {
         .or(() -> lacksForReplacement(job));
   }
 
-  /**
-   * Like {@link #lacksForRun}, but ignores the limit on live runs, because the new run cancels an
-   * existing one and takes its place.
-   */
+  /** Like {@link #lacksForRun} for a run that replaces another, and so adds no live run. */
   public Optional<String> lacksForReplacement(String job) {
     String namespace = FullName.namespace(job);
     return storage(usage(namespace))

@@ -60,10 +60,7 @@ public final class ReadyQueues {
 
   private final Function<Submission, RunLimits> limits;
 
-  /**
-   * Creates an empty index. {@code limits} looks up a run's concurrency limit. Its result must not
-   * change while the run is indexed, from {@code enlist} to {@code delist}.
-   */
+  /** A run's {@code limits} must not change between {@code enlist} and {@code delist}. */
   public ReadyQueues(Function<Submission, RunLimits> limits, StateBudget budget) {
     pools = new Pools(budget);
     quotas = new Quotas(budget);
@@ -89,10 +86,7 @@ public final class ReadyQueues {
     return namespaces().all().stream().map(NamespaceLoad::counts).toList();
   }
 
-  /**
-   * Looks up a queue. Any thread may call this and read the queue's concurrency, but only the state
-   * machine's thread may read its other mutable fields.
-   */
+  /** Other threads may call this, but of the queue's mutable fields read only its concurrency. */
   public Optional<RunQueue> queue(String name) {
     return Optional.ofNullable(queues.get(name));
   }
@@ -213,13 +207,8 @@ public final class ReadyQueues {
     return quotas.access().obstacle(asked.namespace(namespace), asked.engine(), worker).isEmpty();
   }
 
-  // ---- settings ------------------------------------------------------------------------------
 
-  /**
-   * Creates or updates a queue. With concurrency 0, the queue is removed once it has no live runs.
-   *
-   * @param own whether a command set the concurrency; see {@link RunQueue#own}
-   */
+  /** Concurrency 0 removes the queue once it has no live runs. See {@link RunQueue#own}. */
   public void configure(String name, int concurrency, boolean own) {
     RunQueue queue = queues.computeIfAbsent(name, key -> new RunQueue(key, 0));
     int added = Integer.signum(concurrency) - Integer.signum(queue.concurrency());
@@ -287,7 +276,6 @@ public final class ReadyQueues {
     }
   }
 
-  // ---- runs ----------------------------------------------------------------------------------
 
   public void enlist(Run run) {
     RunQueue queue = queueOf(run);
@@ -334,10 +322,7 @@ public final class ReadyQueues {
     }
   }
 
-  /**
-   * Applies a change to a group of runs that share a concurrency limit. The change may alter which
-   * of them can start next, so those are removed from the ready queues and added again.
-   */
+  /** Reindexes the group's next runs, because the change may alter which ones they are. */
   private void change(RunGroup group, Runnable change) {
     group.next().forEach(this::withdraw);
     change.run();
@@ -407,10 +392,7 @@ public final class ReadyQueues {
     }
   }
 
-  /**
-   * Removes the run's queue if it is empty and has concurrency 0. Call this after the run has ended
-   * and has been delisted.
-   */
+  /** Removes a deleted queue after its last run. The run must have been delisted. */
   public void ended(Run run) {
     queue(run.spec().queue()).ifPresent(this::dropIfEmpty);
   }

@@ -115,9 +115,7 @@ public final class StoredOutput {
         .reduce(expiredUntilMs, Math::max);
   }
 
-  /**
-   * Each namespace's earliest run end time that still counts after an expiry at {@code untilMs}.
-   */
+  /** Each namespace's earliest run end that still counts after an expiry at {@code untilMs}. */
   public Map<String, Long> countedFromMs(long untilMs) {
     Map<String, Long> starts = new TreeMap<>();
     periods.forEach(

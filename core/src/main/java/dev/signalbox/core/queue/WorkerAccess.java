@@ -97,11 +97,7 @@ public final class WorkerAccess {
     return allowed ? Optional.empty() : Optional.of("not among the policy's workers");
   }
 
-  /**
-   * Why the worker cannot take a task of the namespace.
-   *
-   * @param engine how the task runs, such as {@code docker}; empty if it needs no engine
-   */
+  /** Why the worker cannot take the namespace's task. {@code engine} is empty if it needs none. */
   public Optional<String> obstacle(String namespace, String engine, WorkerSlots worker) {
     if (!hasPolicies()) {
       return Optional.empty();

@@ -13,10 +13,7 @@ final class WorkerRanking {
     return byFree != 0 ? byFree : one.id().value().compareTo(other.id().value());
   }
 
-  /**
-   * Applies a change to the worker and re-sorts it. The set is ordered by free slots, so every
-   * change of those must go through this method.
-   */
+  /** The set is ordered by free slots, so every change of those must go through this method. */
   void update(WorkerSlots worker, Runnable change) {
     ranked.remove(worker);
     change.run();

@@ -53,10 +53,7 @@ public final class Reasons {
     this.shortages = new Shortages(state.readyQueues());
   }
 
-  /**
-   * Explains what the run and its tasks wait for. The texts name another job's runs only if {@code
-   * visible} accepts that job's name.
-   */
+  /** The texts name another job's runs only if {@code visible} accepts that job's name. */
   public static List<Reason> of(State state, Run run, Predicate<String> visible) {
     Reasons reasons = new Reasons(state, run, visible);
     if (run.stop().requested()) {

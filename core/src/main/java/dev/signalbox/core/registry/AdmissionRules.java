@@ -10,28 +10,19 @@ public class AdmissionRules {
     return submission;
   }
 
-  /**
-   * The concurrency limit for the run. A run of a registered job gets the job's current limit, even
-   * if it runs an older version.
-   */
+  /** A run of a registered job gets the job's current limits, even for an older version. */
   public RunLimits limitsOf(Submission run, JobRegistry jobs) {
     return run.origin().version() > 0
         ? jobs.get(run.spec().name()).map(RegisteredJob::limits).orElse(run.spec().limits())
         : run.spec().limits();
   }
 
-  /**
-   * Whether a run that cancels an older run and takes its place is accepted even if the namespace's
-   * quota of live runs is full.
-   */
+  /** Whether a run that replaces an older one is accepted at a full quota of live runs. */
   public boolean replacesAtQuota() {
     return true;
   }
 
-  /**
-   * Whether downstream jobs stop waiting for a scheduled run that was cancelled in favor of a newer
-   * run of its job.
-   */
+  /** Whether downstream jobs stop waiting for a scheduled run that a newer run replaced. */
   public boolean skipsReplacedTicks() {
     return true;
   }
@@ -46,10 +37,7 @@ public class AdmissionRules {
     return true;
   }
 
-  /**
-   * Whether a job that is deployed from git stays linked to its repository when a user rolls it
-   * back to an earlier version.
-   */
+  /** Whether a job from git stays linked to its repository when a user rolls it back. */
   public boolean syncsRollbacks() {
     return true;
   }

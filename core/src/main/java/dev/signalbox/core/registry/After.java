@@ -4,10 +4,7 @@ import java.util.List;
 
 /**
  * A job's upstream jobs. A run waits until all their runs that are due within its window have
- * succeeded.
- *
- * @param jobs the names of the upstream jobs
- * @param timeoutMs how long after its due time the waiting run fails; 0 is never
+ * succeeded. It fails {@code timeoutMs} after its due time, unless that is 0.
  */
 public record After(List<String> jobs, long timeoutMs) {
   public static final After NOTHING = new After(List.of(), 0);

@@ -27,9 +27,7 @@ public enum AlertEvent {
   /** The default events to alert on. */
   public static final List<AlertEvent> USUAL = List.of(FAILURE, RECOVERY);
 
-  /**
-   * Whether a subscription includes this event. FAILURE implies the events that need user action.
-   */
+  /** A subscription to FAILURE includes the events that need user action. */
   public boolean isIn(List<AlertEvent> subscribed) {
     return subscribed.contains(this)
         || (List.of(APPROVAL, STALE, BLOCKED, CHECK).contains(this)

@@ -73,14 +73,8 @@ public record BusinessCalendar(
   }
 
   static BusinessCalendar read(ByteReader in) {
-    List<DayOfWeek> weekend = new ArrayList<>();
-    for (int count = in.count(in.remaining()); count > 0; count--) {
-      weekend.add(in.oneOf(DayOfWeek.values()));
-    }
-    List<Integer> positions = new ArrayList<>();
-    for (int count = in.count(in.remaining()); count > 0; count--) {
-      positions.add(in.zigzagInt());
-    }
+    List<DayOfWeek> weekend = in.list(from -> from.oneOf(DayOfWeek.values()));
+    List<Integer> positions = in.list(ByteReader::zigzagInt);
     return new BusinessCalendar(weekend, Holidays.read(in), positions, in.count(Integer.MAX_VALUE));
   }
 }

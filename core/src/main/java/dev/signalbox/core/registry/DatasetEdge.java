@@ -17,9 +17,7 @@ import java.util.stream.Stream;
  *     time
  */
 public record DatasetEdge(String job, String task, String dataset, Kind kind, boolean declared) {
-  /**
-   * How the job uses the dataset. Each constant is named after the job file key that declares it.
-   */
+  /** How the job uses the dataset, named after the job file key that declares it. */
   public enum Kind {
     PRODUCES,
     READS,
@@ -34,7 +32,6 @@ public record DatasetEdge(String job, String task, String dataset, Kind kind, bo
     }
   }
 
-  /** The datasets that a job's tasks read, produce or wait for. */
   public static List<DatasetEdge> of(JobSpec job) {
     List<DatasetEdge> edges = new ArrayList<>();
     for (TaskSpec task : job.tasks()) {

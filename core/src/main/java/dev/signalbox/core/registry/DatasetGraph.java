@@ -17,10 +17,7 @@ import java.util.stream.Stream;
 public final class DatasetGraph {
   public static final DatasetGraph NONE = new DatasetGraph(ByName.empty(), ByName.empty());
 
-  /**
-   * The prefix of a dataset's name in graphs and messages that also contain job names, because a
-   * job and a dataset can have the same name.
-   */
+  /** Prefixes a dataset's name in graphs and messages, because a job can have the same name. */
   public static final String DATASET = "dataset ";
 
   private static final Comparator<DatasetEdge> BY_JOB = Comparator.comparing(DatasetEdge::job);

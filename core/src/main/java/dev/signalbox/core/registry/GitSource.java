@@ -55,10 +55,7 @@ public record GitSource(
     return new GitSource(sync, commit, run, fence, author, subject, from.url(), from.ref());
   }
 
-  /**
-   * Whether a job version with that source was deployed by the same git sync job, from the same
-   * repository and ref, as this source.
-   */
+  /** Whether that version came from the same sync job, repository and ref. */
   public boolean hasDeployed(GitSource version) {
     return sync.equals(version.sync)
         && repository.equals(version.repository)

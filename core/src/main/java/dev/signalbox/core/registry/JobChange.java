@@ -5,10 +5,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A change of one registered job.
- *
- * @param job the job's name
  * @param version the expected current version; 0 if the job must not exist yet
- * @param definition the new definition; null deletes the job
+ * @param definition null deletes the job
  */
 public record JobChange(
     String job, int version, @Nullable JobDefinition definition, GitSource source) {

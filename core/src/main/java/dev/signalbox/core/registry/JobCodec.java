@@ -59,10 +59,6 @@ public final class JobCodec {
 
   private JobCodec() {}
 
-  /**
-   * The fields that {@link JobDefinition} and {@link RegisteredJob} have in common, and encode in
-   * the same way.
-   */
   private record Settings(Schedule schedule, JobAlerts alerts, JobMetadata metadata) {
     void write(ByteWriter out) {
       TaggedFields fields = new TaggedFields();
@@ -133,10 +129,7 @@ public final class JobCodec {
     int priority = in.zigzagInt();
     Settings settings = Settings.read(in);
     boolean paused = in.bool();
-    List<JobVersion> versions = new ArrayList<>();
-    for (int count = in.count(in.remaining()); count > 0; count--) {
-      versions.add(readVersion(in));
-    }
+    List<JobVersion> versions = in.list(JobCodec::readVersion);
     return new RegisteredJob(
         spec,
         priority,
@@ -259,11 +252,7 @@ public final class JobCodec {
   }
 
   public static List<AlertEvent> readEvents(ByteReader in) {
-    List<AlertEvent> events = new ArrayList<>();
-    for (int count = in.count(in.remaining()); count > 0; count--) {
-      events.add(in.oneOf(AlertEvent.values()));
-    }
-    return events;
+    return in.list(from -> from.oneOf(AlertEvent.values()));
   }
 
   private static void writeSchedule(Schedule schedule, ByteWriter out) {

@@ -4,11 +4,7 @@ import dev.signalbox.core.job.JobSpec;
 
 /**
  * A job to register: its parsed settings and their source text.
- *
- * @param spec what its runs do
  * @param priority the priority of its runs, -100 to 100
- * @param schedule when it starts automatically
- * @param alerts its alert settings
  * @param text the job file, as it was written
  * @param directory the base of the job file's relative paths; may be empty
  * @param worker the worker whose machine has that directory; empty if the cluster has one machine

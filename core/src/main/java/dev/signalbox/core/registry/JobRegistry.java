@@ -73,13 +73,13 @@ public final class JobRegistry implements JobLookup {
 
   private final ByName<RegisteredJob> byName;
 
-  private final Indexes marked;
+  private final Indexes indexes;
 
   private final long olderBytes;
 
-  private JobRegistry(ByName<RegisteredJob> byName, Indexes marked, long olderBytes) {
+  private JobRegistry(ByName<RegisteredJob> byName, Indexes indexes, long olderBytes) {
     this.byName = byName;
-    this.marked = marked;
+    this.indexes = indexes;
     this.olderBytes = olderBytes;
   }
 
@@ -87,20 +87,14 @@ public final class JobRegistry implements JobLookup {
     return Optional.ofNullable(byName.get(name));
   }
 
-  /**
-   * Resolves a renamed job's former name to its current one. If a job is registered under the given
-   * name, that job wins, because former names can be reused.
-   */
+  /** Resolves a renamed job's former name, unless another job has since taken that name. */
   public String currentName(String name) {
-    return marked.renamed().isEmpty() || byName.get(name) != null
+    return indexes.renamed().isEmpty() || byName.get(name) != null
         ? name
-        : marked.renamed().getOrDefault(name, name);
+        : indexes.renamed().getOrDefault(name, name);
   }
 
-  /**
-   * The names under which the job's runs are recorded: its current name, and its former names that
-   * no other job has taken since.
-   */
+  /** The names of the job's runs: its current name, and former ones that are not reused. */
   public List<String> namesOf(String job) {
     List<String> former = get(job).map(each -> each.metadata().formerNames()).orElse(List.of());
     return Stream.concat(
@@ -128,39 +122,36 @@ public final class JobRegistry implements JobLookup {
 
   /** The upstream jobs that the job waits for, excluding itself. */
   public List<String> needs(String job) {
-    return marked.needs().getOrDefault(job, List.of());
+    return indexes.needs().getOrDefault(job, List.of());
   }
 
   public List<String> nestedJobs(String job) {
-    return marked.runs().getOrDefault(job, List.of());
+    return indexes.runs().getOrDefault(job, List.of());
   }
 
   public DatasetGraph datasets() {
-    return marked.datasets();
+    return indexes.datasets();
   }
 
   /** The jobs that have a task which calls another job. */
   public Set<String> callers() {
-    return Collections.unmodifiableSet(marked.runs().keySet());
+    return Collections.unmodifiableSet(indexes.runs().keySet());
   }
 
   /** The jobs that wait for upstream jobs. */
   public Set<String> followers() {
-    return Collections.unmodifiableSet(marked.needs().keySet());
+    return Collections.unmodifiableSet(indexes.needs().keySet());
   }
 
   /** The jobs that the event triggers. */
   public List<RegisteredJob> listeningTo(String event) {
-    return marked.listening().stream()
+    return indexes.listening().stream()
         .flatMap(name -> get(name).stream())
         .filter(job -> job.schedule().on().event().equals(event))
         .toList();
   }
 
-  /**
-   * Replaces the job's asset ids with the file contents, where a stored version of the job or of a
-   * nested job has them.
-   */
+  /** Replaces asset ids with contents from stored versions of the job or its nested jobs. */
   public JobSpec withAssets(JobSpec job) {
     return Assets.areWhole(job) ? job : Assets.map(job, knownAssets(job));
   }
@@ -171,7 +162,7 @@ public final class JobRegistry implements JobLookup {
     Stream.concat(Stream.of(job.name()), job.nestedJobs().stream())
         .map(this::currentName)
         .flatMap(name -> get(name).stream())
-        .flatMap(kept -> kept.versions().stream())
+        .flatMap(registeredJob -> registeredJob.versions().stream())
         .forEach(version -> known.put(version.assets().id(), version.assets()));
     return part -> part.isWhole() ? part : known.getOrDefault(part.id(), part);
   }
@@ -201,7 +192,7 @@ public final class JobRegistry implements JobLookup {
   }
 
   public boolean isPaused(String name) {
-    return marked.paused().contains(name);
+    return indexes.paused().contains(name);
   }
 
   /** Whether the job's paused flag and run limits are unchanged from its registered version. */
@@ -221,7 +212,7 @@ public final class JobRegistry implements JobLookup {
 
   private Optional<String> datasetsProblem(UnaryOperator<String> shown) {
     Map<String, List<String>> callers = new TreeMap<>();
-    marked
+    indexes
         .runs()
         .forEach(
             (job, nested) ->
@@ -236,13 +227,13 @@ public final class JobRegistry implements JobLookup {
     // Search for cycles separately along "waits for" and "is called by" edges. A job may both wait
     // for another job and call it, which would look like a cycle in a combined graph.
     return datasets()
-        .cycle(marked.needs())
+        .cycle(indexes.needs())
         .or(() -> datasets().cycle(callers))
         .map(cycle -> "these jobs and datasets form a cycle: " + chain(cycle.reversed(), named));
   }
 
   private Optional<String> runsProblem(String registered, UnaryOperator<String> shown) {
-    for (Map.Entry<String, List<String>> job : marked.runs().entrySet()) {
+    for (Map.Entry<String, List<String>> job : indexes.runs().entrySet()) {
       for (String other : job.getValue()) {
         if (byName.get(other) == null) {
           return Optional.of(
@@ -255,12 +246,12 @@ public final class JobRegistry implements JobLookup {
         }
       }
     }
-    return Cycle.find(marked.runs())
+    return Cycle.find(indexes.runs())
         .map(cycle -> "these jobs run each other: " + chain(cycle, shown));
   }
 
   private Optional<String> afterProblem(String registered, UnaryOperator<String> shown) {
-    for (Map.Entry<String, List<String>> job : marked.needs().entrySet()) {
+    for (Map.Entry<String, List<String>> job : indexes.needs().entrySet()) {
       for (String other : job.getValue()) {
         RegisteredJob first = byName.get(other);
         if (first == null || first.schedule().isNone()) {
@@ -269,7 +260,7 @@ public final class JobRegistry implements JobLookup {
         }
       }
     }
-    return Cycle.find(marked.needs())
+    return Cycle.find(indexes.needs())
         .map(cycle -> "these jobs wait for each other: " + chain(cycle, shown));
   }
 
@@ -320,7 +311,6 @@ public final class JobRegistry implements JobLookup {
     return former.map(job::formerly).orElse(job);
   }
 
-  /** Returns a copy with the given jobs added or replaced, and the given names removed. */
   public JobRegistry with(Collection<RegisteredJob> jobs, Collection<String> gone) {
     TreeMap<String, RegisteredJob> changed = new TreeMap<>();
     TreeMaps.putAll(changed, jobs.stream().map(job -> Map.entry(job.name(), job)).toList());
@@ -328,10 +318,10 @@ public final class JobRegistry implements JobLookup {
     if (byName.size() > 0) {
       touched.addAll(changed.keySet());
     }
-    TreeSet<String> pausedNow = new TreeSet<>(marked.paused());
-    TreeMap<String, List<String>> needsNow = new TreeMap<>(marked.needs());
-    TreeMap<String, List<String>> runsNow = new TreeMap<>(marked.runs());
-    TreeSet<String> listeningNow = new TreeSet<>(marked.listening());
+    TreeSet<String> pausedNow = new TreeSet<>(indexes.paused());
+    TreeMap<String, List<String>> needsNow = new TreeMap<>(indexes.needs());
+    TreeMap<String, List<String>> runsNow = new TreeMap<>(indexes.runs());
+    TreeSet<String> listeningNow = new TreeSet<>(indexes.listening());
     long older = olderBytes;
     for (String name : touched) {
       RegisteredJob before = byName.get(name);
@@ -361,8 +351,8 @@ public final class JobRegistry implements JobLookup {
     }
     Map<String, String> renamed = renamedWith(jobs, gone);
     DatasetGraph graph = datasetsWith(jobs, gone);
-    Indexes markedNow = new Indexes(pausedNow, needsNow, runsNow, listeningNow, renamed, graph);
-    return new JobRegistry(byName.with(changed, gone), markedNow, older);
+    Indexes indexesNow = new Indexes(pausedNow, needsNow, runsNow, listeningNow, renamed, graph);
+    return new JobRegistry(byName.with(changed, gone), indexesNow, older);
   }
 
   /** Excludes the job itself: waiting for its own previous run is not a cycle. */
@@ -373,7 +363,7 @@ public final class JobRegistry implements JobLookup {
   }
 
   private Map<String, String> renamedWith(Collection<RegisteredJob> jobs, Collection<String> gone) {
-    Map<String, String> renamed = new TreeMap<>(marked.renamed());
+    Map<String, String> renamed = new TreeMap<>(indexes.renamed());
     renamed.values().removeAll(new TreeSet<>(gone));
     jobs.forEach(
         job ->
@@ -383,10 +373,7 @@ public final class JobRegistry implements JobLookup {
     return renamed;
   }
 
-  /**
-   * Chooses which of two jobs a shared former name resolves to. Alphabetical order makes the result
-   * independent of the order in which the jobs were renamed.
-   */
+  /** Resolves a shared former name alphabetically, so the order of renames does not matter. */
   private static String first(String one, String other) {
     return one.compareTo(other) <= 0 ? one : other;
   }

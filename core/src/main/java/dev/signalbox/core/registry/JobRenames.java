@@ -15,9 +15,7 @@ import java.util.stream.Stream;
 public final class JobRenames {
   private JobRenames() {}
 
-  /**
-   * Why a rename cannot be applied now, such as a live run that stores values under the old name.
-   */
+  /** Why a rename cannot be applied now, such as a live run that uses the old name's state. */
   public static Optional<String> problem(RegistryView state, List<JobChange> changes) {
     Set<String> gone = new TreeSet<>();
     changes.stream()

@@ -12,10 +12,7 @@ import dev.signalbox.core.codec.ByteWriter;
 public record JobRetention(int runs, long ageMs) {
   public static final JobRetention NONE = new JobRetention(0, 0);
 
-  /**
-   * The most runs that a job may retain, limited because every server keeps a summary of each in
-   * memory.
-   */
+  /** Limited because every server keeps a summary of each retained run in memory. */
   public static final int RUNS_MAX = 10_000;
 
   public boolean isNone() {

@@ -3,15 +3,10 @@ package dev.signalbox.core.registry;
 import dev.signalbox.core.job.Assets;
 
 /**
- * One version of a registered job.
- *
+ * One version of a registered job. See {@link JobDefinition} for the fields that both have.
  * @param number starts at 1
- * @param author the author's name, as given in the request
+ * @param author as given in the request
  * @param timeMs the leader's wall time of the change, in milliseconds since 1970
- * @param text the job file
- * @param directory see {@link JobDefinition}
- * @param worker see {@link JobDefinition}
- * @param assets the files of its runs
  */
 public record JobVersion(
     int number,

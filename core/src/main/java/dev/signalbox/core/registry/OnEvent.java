@@ -72,8 +72,7 @@ public record OnEvent(String event, String condition, @Nullable Webhook webhook)
         .forEach(
             (name, text) ->
                 values.putText(name, EarlyVariables.replace(text, namespace, variables)));
-    // Drop event fields with a dot in their name, so that the event's sender cannot override a
-    // namespace variable with a field named "vars.NAME".
+    // Drop dotted names, or a sender could override a variable with a field "vars.NAME".
     values.putAll("", fields.filter(name -> !name.contains(".")));
     for (String name : variables()) {
       variables

@@ -13,11 +13,7 @@ import java.util.function.UnaryOperator;
 
 /**
  * An immutable registered job with its versions.
- *
  * @param packed the spec for new runs
- * @param priority the priority of its runs
- * @param schedule when it starts automatically
- * @param alerts its alert settings
  * @param paused whether its queued runs are held and its schedule is suspended
  * @param versions oldest first; old versions are eventually dropped
  */
@@ -132,8 +128,8 @@ public record RegisteredJob(
   RegisteredJob with(JobVersion next, JobDefinition definition, int versionsMax) {
     List<JobVersion> all = new ArrayList<>(versions);
     all.add(next);
-    List<JobVersion> kept = all.subList(Math.max(0, all.size() - versionsMax), all.size());
-    return redefined(definition, kept);
+    List<JobVersion> retained = all.subList(Math.max(0, all.size() - versionsMax), all.size());
+    return redefined(definition, retained);
   }
 
   /** Returns a copy with another former name. Only the latest names are retained. */

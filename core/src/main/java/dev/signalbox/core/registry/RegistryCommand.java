@@ -18,12 +18,10 @@ public sealed interface RegistryCommand extends Command {
       author = Bounds.cut(author, Bounds.NAME_CHARS_MAX);
     }
 
-    /** Whether the command creates or updates any job. */
     public boolean registersAny() {
       return changes.stream().anyMatch(change -> change.definition() != null);
     }
 
-    /** The number of jobs that the command creates. */
     public long added() {
       return changes.stream().filter(c -> c.version() == 0 && c.definition() != null).count();
     }
@@ -57,10 +55,6 @@ public sealed interface RegistryCommand extends Command {
     }
   }
 
-  /**
-   * Decodes the command that the type tag identifies. Returns null if this type does not declare
-   * that tag.
-   */
   static @Nullable Command read(int tag, ByteReader in) {
     return switch (tag) {
       case ChangeJobs.TAG -> readChanges(in);

@@ -6,18 +6,12 @@ import java.util.List;
 public sealed interface RegistryEvent extends Event {
   record JobsChanged(List<RegisteredJob> jobs, List<String> gone) implements RegistryEvent {}
 
-  /**
-   * A job is being renamed. The job {@code to}, which is created next, inherits the schedule
-   * progress and run results of {@code from}.
-   */
+  /** The job {@code to}, created next, inherits the other's schedule progress and results. */
   record JobRenamed(String from, String to) implements RegistryEvent {}
 
   /** None of the job's scheduled times up to now will run. */
   record TicksSkipped(String job) implements RegistryEvent {}
 
-  /**
-   * The job's run for this scheduled time was cancelled in favor of a newer run, so dependent jobs
-   * no longer wait for it.
-   */
+  /** A newer run replaced the one for this scheduled time, so dependent jobs stop waiting. */
   record TickReplaced(String job, long timeMs) implements RegistryEvent {}
 }

@@ -42,7 +42,6 @@ public record Schedule(
     BusinessCalendar calendar,
     JobDatasets datasets,
     long backfillStartMs) {
-  /** The maximum number of excluded days. */
   public static final int EXCEPT_MAX = 1_000;
 
   /** A scheduled time counts as missed only once it is this late. */
@@ -89,9 +88,6 @@ public record Schedule(
     except = List.copyOf(except);
   }
 
-  /**
-   * Creates a schedule without upstream jobs. Each window starts at the previous scheduled time.
-   */
   public Schedule(
       List<String> cron,
       long everyMs,
@@ -188,24 +184,7 @@ public record Schedule(
   public Schedule withoutStart() {
     return everyMs > 0
         ? this
-        : new Schedule(
-            cron,
-            everyMs,
-            timezone,
-            0,
-            endMs,
-            catchUp,
-            catchUpMs,
-            overlap,
-            window,
-            after,
-            except,
-            jitterMs,
-            on,
-            dst,
-            calendar,
-            datasets,
-            backfillStartMs);
+        : withStart(0);
   }
 
   public Schedule withBackfillStart(long timeMs) {
@@ -222,6 +201,10 @@ public record Schedule(
     // Move the start by whole intervals, so that the scheduled times stay the same.
     long firstMs =
         everyMs > 0 ? backfillStartMs + (startMs - backfillStartMs) % everyMs : backfillStartMs;
+    return withStart(firstMs);
+  }
+
+  private Schedule withStart(long firstMs) {
     return new Schedule(
         cron,
         everyMs,
@@ -329,7 +312,6 @@ public record Schedule(
             : String.join("; ", cron) + (timezone.equals("UTC") ? "" : " " + timezone);
   }
 
-  /** Whether the schedule has neither cron expressions nor an interval. */
   public boolean isNone() {
     return cron.isEmpty() && everyMs == 0;
   }

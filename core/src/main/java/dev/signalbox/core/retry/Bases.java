@@ -82,10 +82,7 @@ final class Bases {
         question(run, task));
   }
 
-  /**
-   * The namespace variables that the task reads. For a task whose SQL is in a separate file,
-   * returns all of the job's variables, because the file is not inspected.
-   */
+  /** The variables that the task reads; all if it has a SQL file, which is not inspected. */
   Map<String, String> variables(Run run, int task) {
     Scope scope = scope(run, task);
     if (scope.variables().isEmpty() || !run.taskSpec(task).files().sqlFile().isEmpty()) {

@@ -123,9 +123,7 @@ final class EarlierResults {
     }
   }
 
-  /**
-   * The task's current name. The rename is ignored if the run has another task with the new name.
-   */
+  /** The task's current name, unless the run has another task with that name. */
   private String nameNow(Run run, String task) {
     String name = renames.current(task);
     return name.equals(task) || run.spec().indexOf(name) < 0 ? name : task;
@@ -233,10 +231,7 @@ final class EarlierResults {
         : Optional.empty();
   }
 
-  /**
-   * Whether the run went on after this task, and a downstream task succeeded. Retrying this task
-   * would make that one run again too.
-   */
+  /** Whether a downstream task succeeded, which retrying this task would also run again. */
   private static boolean hasContinued(Run run, int task) {
     return run.spec().tasks().downstream(task).stream()
         .anyMatch(
@@ -284,11 +279,7 @@ final class EarlierResults {
     return leftOut.contains(task);
   }
 
-  /**
-   * The recorded result for a task of the new run.
-   *
-   * @param taken the names whose results other tasks already use; this method adds to it
-   */
+  /** Finds a task's recorded result unless it is {@code taken}, and marks it as taken. */
   Optional<Reuse.Result> resultFor(Run run, int task, Set<String> taken) {
     TaskSpec spec = run.taskSpec(task);
     List<String> names =
@@ -377,10 +368,7 @@ final class EarlierResults {
     return expanded.contains(task);
   }
 
-  /**
-   * Whether the earlier runs left no work for the task: it has a reusable result, or did not need
-   * to run.
-   */
+  /** Whether the task has a reusable result, or did not need to run. */
   boolean isFinished(String task) {
     return finished.contains(task) || results.containsKey(task);
   }

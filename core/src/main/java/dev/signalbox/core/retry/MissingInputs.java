@@ -17,19 +17,14 @@ import java.util.stream.Stream;
 
 /** Finds the task outputs and artifacts that a planned retry would be missing. */
 final class MissingInputs {
-  /**
-   * Maps a task's index to the name of a task whose artifacts will be missing: either the task
-   * itself or one upstream.
-   */
+  /** By task index, the task (itself or upstream) whose artifacts will be missing. */
   private final Map<Integer, String> lacking = new TreeMap<>();
 
   void lacksArtifacts(Run trial, int task) {
     lacking.put(task, trial.taskSpec(task).name());
   }
 
-  /**
-   * Propagates missing artifacts from the task's dependencies. Call this when the task has ended.
-   */
+  /** Propagates missing artifacts from the dependencies. Call this when the task has ended. */
   void inherit(Run trial, int task) {
     lackingBefore(trial, task)
         .findFirst()

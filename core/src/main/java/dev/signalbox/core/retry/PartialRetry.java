@@ -38,10 +38,7 @@ import java.util.stream.IntStream;
 public final class PartialRetry {
   private final Run run;
 
-  /**
-   * Tasks that were skipped for a reason other than an upstream failure, such as a false condition,
-   * and that the retry does not run either.
-   */
+  /** Tasks that were skipped without an upstream failure, and that the retry omits too. */
   private final Set<String> idle = new TreeSet<>();
 
   private final Set<String> again = new TreeSet<>();
@@ -183,9 +180,9 @@ public final class PartialRetry {
   private Optional<JobSpec> job() {
     for (int task = 0; task < run.tasks().size(); task++) {
       TaskState state = run.task(task).state();
-      boolean skippedForNothing =
+      boolean skippedWithoutFailure =
           state == TaskState.SKIPPED && Upstream.failure(run, task).isEmpty();
-      if (skippedForNothing) {
+      if (skippedWithoutFailure) {
         idle.add(run.taskSpec(task).name());
       } else if (state != TaskState.SUCCEEDED) {
         again.add(run.taskSpec(task).name());

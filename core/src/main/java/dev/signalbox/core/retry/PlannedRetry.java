@@ -29,11 +29,7 @@ import java.util.Set;
  * @param conflict why another retry of the same run forbids this one; empty if none does
  */
 public record PlannedRetry(Submission submission, Plan plan, String conflict) {
-  /**
-   * Plans a retry.
-   *
-   * @param next has the whole job, and the retry's parameters
-   */
+  /** {@code next} has the whole job, and the retry's parameters. */
   public static PlannedRetry of(
       Submission next,
       RetryFamily family,

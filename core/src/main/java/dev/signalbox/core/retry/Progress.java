@@ -27,11 +27,7 @@ import java.util.stream.Stream;
  */
 record Progress(
     RetryFamily family, Run base, RetryPlanner.Trial trial, RunContext context, TaskStates states) {
-  /**
-   * Returns the retry with the earlier runs' saved progress attached.
-   *
-   * @param formerNames gives a task's name in the run that the retry continues
-   */
+  /** {@code formerNames} gives a task's name in the run that the retry continues. */
   Submission addTo(
       Submission retry,
       Selection selection,
@@ -117,19 +113,19 @@ record Progress(
       BiFunction<Run, Integer, String> formerNames,
       RetryWarnings warnings) {
     Map<String, String> inDoubt = CopyIds.inDoubt(base);
-    Map<String, String> kept = new TreeMap<>();
+    Map<String, String> retained = new TreeMap<>();
     List<String> repeated = new ArrayList<>();
     for (int task = 0; task < trial.run().tasks().size() && !inDoubt.isEmpty(); task++) {
       String name = trial.run().taskSpec(task).name();
       String former = formerNames.apply(trial.run(), task);
       String id = inDoubt.get(former);
       if (id != null && continues.test(task)) {
-        kept.put(name, former.equals(name) ? id : CopyIds.moved(id, former));
+        retained.put(name, former.equals(name) ? id : CopyIds.moved(id, former));
       } else if (id != null) {
         repeated.add(name);
       }
     }
     warnings.ofAppends(repeated);
-    return kept;
+    return retained;
   }
 }

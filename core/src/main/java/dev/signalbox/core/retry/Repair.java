@@ -34,11 +34,7 @@ public record Repair(
     return hasFailed(run) || (run.state().terminal() && !run.effects().unreleased().isEmpty());
   }
 
-  /**
-   * Determines whether later runs have resolved this run's failure.
-   *
-   * @param later the later runs of its job, oldest first. Only the needed ones are consumed
-   */
+  /** {@code later} has the job's later runs, oldest first. It is read only as far as needed. */
   public static Repair of(Work run, Iterator<Work> later) {
     if (!appliesTo(run)) {
       return NONE;

@@ -19,10 +19,7 @@ final class ResultChanges {
   private final EarlierResults earlier;
   private final Bases bases;
 
-  /**
-   * The names of the parameters and variables found so far whose values differ between the earlier
-   * run and its retry.
-   */
+  /** The parameters and variables found so far that differ between the run and its retry. */
   private final Set<String> values = new TreeSet<>();
 
   ResultChanges(EarlierResults earlier, RunContext context) {

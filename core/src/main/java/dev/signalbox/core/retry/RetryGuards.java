@@ -47,10 +47,7 @@ record RetryGuards(Run trial, BitSet running, BitSet mayRun, RunContext context)
     return names;
   }
 
-  /**
-   * The approval tasks whose earlier grant the retry would reuse, and that are upstream of a task
-   * that may run again.
-   */
+  /** The reused approvals that are upstream of a task that may run again. */
   List<String> approvalsInUse() {
     return approvals()
         .filter(

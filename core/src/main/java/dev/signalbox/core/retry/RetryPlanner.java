@@ -101,10 +101,7 @@ public final class RetryPlanner {
    */
   private final Set<String> repeated;
 
-  /**
-   * The outcome of each task in the simulation, by name: its planned result, or an assumed success
-   * if the task will run.
-   */
+  /** Each task's simulated outcome: its planned result, or a success if it will run. */
   private final Map<String, Reuse.Result> assumed = new TreeMap<>();
 
   private final Map<String, Reuse.Result> results = new TreeMap<>();
@@ -139,10 +136,7 @@ public final class RetryPlanner {
 
   private final BitSet dropped = new BitSet();
 
-  /**
-   * For each task index, the names of the tasks that were skipped before and now run again, among
-   * that task and its upstream tasks.
-   */
+  /** By task index, the previously skipped tasks that run again: itself and those upstream. */
   private final Map<Integer, Set<String>> rechecks = new TreeMap<>();
 
   private final ResultChanges changes;
@@ -167,11 +161,7 @@ public final class RetryPlanner {
     trial = Run.submitted(TRIAL_ID, next.withOrigin(next.origin().withReuse(reuse)), 0, 0);
   }
 
-  /**
-   * Plans a retry whose submission contains the whole job.
-   *
-   * @param earlier the retried run and, if it has only part of its job, the runs that it retried
-   */
+  /** {@code next} has the whole job, and {@code earlier} is a {@link RetryFamily#chain}. */
   public static Plan plan(
       Submission next, List<Run> earlier, Selection selection, RunContext context) {
     return plan(next, new EarlierResults(earlier, next.spec(), context), selection, context);
@@ -204,18 +194,12 @@ public final class RetryPlanner {
     }
   }
 
-  /**
-   * Whether the plan lists this task as one that may run, given that a previously skipped task
-   * upstream of it runs again. It does unless the plan already has a result for the task.
-   */
+  /** Whether a task may run after a previously skipped upstream task has run again. */
   private boolean mayFollowRecheck(int task) {
     return !results.containsKey(trial.taskSpec(task).name());
   }
 
-  /**
-   * The tasks that the retry runs, plus those that run only if a previously skipped upstream task
-   * is not skipped this time.
-   */
+  /** The running tasks, plus those that depend on a previously skipped task's new outcome. */
   private BitSet mayRun() {
     BitSet all = (BitSet) running.clone();
     rechecks.keySet().forEach(all::set);
@@ -327,9 +311,9 @@ public final class RetryPlanner {
     Optional<Reuse.Result> recorded = earlier.resultFor(trial, task, taken);
     boolean isRepeated = groups.isPartOf(spec, repeated);
     if (!isChosen && !isRepeated && !stale.get(task)) {
-      Optional<Reuse.Result> kept = keep(task, recorded);
-      if (kept.isPresent()) {
-        return kept;
+      Optional<Reuse.Result> reusable = keep(task, recorded);
+      if (reusable.isPresent()) {
+        return reusable;
       }
     }
     boolean expands = spec.expands();
@@ -339,7 +323,7 @@ public final class RetryPlanner {
     if (groups.isPartOf(spec, selection.done())) {
       stale.set(task);
       working.set(task);
-      return give(task, Reuse.Kind.DONE);
+      return planResult(task, Reuse.Kind.DONE);
     }
     if (!isChosen && !isRepeated && !follows(task)) {
       return leaveOut(task);
@@ -450,7 +434,7 @@ public final class RetryPlanner {
 
   private Optional<Reuse.Result> leaveOut(int task) {
     TaskSpec spec = trial.taskSpec(task);
-    blocked.set(task, isOwed(spec));
+    blocked.set(task, isUnfinished(spec));
     // An omitted task with an outdated result is listed as unfinished work of the failed run,
     // unless it is a failure handler or a clean-up task (rule ALWAYS).
     outdated.set(
@@ -464,14 +448,14 @@ public final class RetryPlanner {
         && !spec.files().artifacts().isEmpty()) {
       inputs.lacksArtifacts(trial, task);
     }
-    return give(task, Reuse.Kind.LEFT_OUT);
+    return planResult(task, Reuse.Kind.LEFT_OUT);
   }
 
   /**
    * Whether the task is unfinished work of the earlier run. A task that runs only after a failure
    * is not, because it is unnecessary once the failure is fixed.
    */
-  private boolean isOwed(TaskSpec task) {
+  private boolean isUnfinished(TaskSpec task) {
     return !earlier.isFinished(task.name()) && !isHandler(task);
   }
 
@@ -485,7 +469,7 @@ public final class RetryPlanner {
             .noneMatch(need -> trial.taskSpec(trial.spec().indexOf(need)).get(TaskOption.OPTIONAL));
   }
 
-  private Optional<Reuse.Result> give(int task, Reuse.Kind kind) {
+  private Optional<Reuse.Result> planResult(int task, Reuse.Kind kind) {
     Reuse.Result result = Reuse.Result.of(kind, ItemHash.of(trial, task));
     results.put(trial.taskSpec(task).name(), result);
     assumed.put(trial.taskSpec(task).name(), result);
@@ -516,7 +500,7 @@ public final class RetryPlanner {
   }
 
   private boolean isUndone(int task) {
-    return (blocked.get(task) && !running.get(task) && isOwed(trial.taskSpec(task)))
+    return (blocked.get(task) && !running.get(task) && isUnfinished(trial.taskSpec(task)))
         || (outdated.get(task) && Reuse.isLeftOut(trial, task));
   }
 

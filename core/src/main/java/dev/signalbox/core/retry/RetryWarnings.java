@@ -20,10 +20,7 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/**
- * Collects warnings about how a retry differs from running the job from scratch. Users see them in
- * the retry's plan and on the resulting run.
- */
+/** Collects warnings for users about how a retry differs from running the job from scratch. */
 final class RetryWarnings {
   private static final int NAMES_MAX = 10;
 
