@@ -102,10 +102,7 @@ final class S3Bucket implements Bucket {
             .build();
   }
 
-  /**
-   * Reads the configured credentials. Called for each request, so that rotating the key files needs
-   * no restart.
-   */
+  /** Called for each request, so that rotating the key files needs no restart. */
   private static AwsCredentials credentials(S3Config config) {
     String access = secret(config.accessKey());
     String secret = secret(config.secretKey());
@@ -149,9 +146,7 @@ final class S3Bucket implements Bucket {
     }
   }
 
-  /**
-   * Uses a listing, because the response to HEAD does not tell a missing bucket from a missing key.
-   */
+  /** Uses a listing, because HEAD does not tell a missing bucket from a missing key. */
   @Override
   public Optional<Item> find(String key) throws IOException {
     return call(

@@ -117,8 +117,7 @@ final class AwsSecretsClient implements StoreClient {
               + ": "
               + Objects.requireNonNullElse(
                   e.awsErrorDetails().errorMessage(), "no reason was given");
-      // STS reports in two ways that it could not fetch the token issuer's signing keys. Both count
-      // as temporary failures.
+      // STS has two ways to report that it could not fetch the issuer's signing keys.
       boolean noKeys =
           code.equals("IDPCommunicationError")
               || reason.contains("Couldn't retrieve verification key");

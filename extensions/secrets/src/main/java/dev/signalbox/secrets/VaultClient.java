@@ -73,8 +73,7 @@ final class VaultClient implements StoreClient {
 
     @Override
     public String read(String path) throws StoreException {
-      // Looks up the path's mount and engine version. As with "vault kv get", users omit the
-      // "data/" segment that version 2 needs after the mount, so this client must insert it.
+      // As with "vault kv get", users omit the "data/" that version 2 needs after the mount.
       JsonNode mount = send(authorized("sys/internal/ui/mounts/" + path)).path("data");
       String root = mount.path("path").asText();
       if (!Set.of("kv", "generic").contains(mount.path("type").asText())

@@ -60,9 +60,7 @@ final class Answer implements PageRule, AutoCloseable {
   private boolean logged;
   private boolean picture;
 
-  /**
-   * @param large limits the number of concurrent large responses
-   */
+  /** {@code large} limits the number of concurrent large responses. */
   Answer(int bytesMax, Semaphore large, FetchState state) {
     this.large = large;
     this.bytesMax = bytesMax - RESERVED_BYTES;
@@ -97,7 +95,6 @@ final class Answer implements PageRule, AutoCloseable {
     return report.toString().strip();
   }
 
-  /** The state from which the next fetch continues. */
   FetchState state(Reading reading) {
     return new FetchState(
         reading.token(), rows, unsigned, report.toString(), reading.results(), picture);
@@ -108,15 +105,9 @@ final class Answer implements PageRule, AutoCloseable {
     runStatus = text;
   }
 
-  /**
-   * Builds the response, adding buffered messages and any end-of-result marker.
-   *
-   * @param ended whether the run has ended
-   * @param succeeded whether the run succeeded, so that no error follows
-   */
+  /** Builds the response. The flags describe the run; if it succeeded, no error follows. */
   FetchResponse.Responses finish(boolean ended, boolean succeeded) {
     if (succeeded) {
-      // The run succeeded, so the buffered error output is sent as ordinary messages.
       report().lines().forEach(text -> add(message(text)));
     } else if (!ended && !runStatus.isEmpty()) {
       add(message(runStatus));
@@ -143,8 +134,7 @@ final class Answer implements PageRule, AutoCloseable {
           case LOG -> log(response.getLog());
           case NOTICE -> notice(response.getNotice().getText());
           case STATUS -> status(response);
-          // Ignored: packed and Arrow rows are sent only on request, and this service never
-          // requests them.
+          // This service never requests packed or Arrow rows.
           case PACKED_ROWS, ARROW_ROWS, KIND_NOT_SET -> true;
         };
     full |= !taken;
@@ -158,8 +148,7 @@ final class Answer implements PageRule, AutoCloseable {
   }
 
   private boolean head(dev.signalbox.api.v1.Head head) {
-    // A column header starts a new result. One statement may have several, so end the previous one
-    // first.
+    // One statement may have several results, and each header starts a new one.
     endResult(0);
     if (head.getColumnsCount() == 1 && head.getColumns(0).getType().equals(Picture.TYPE)) {
       picture = end == null;
@@ -229,8 +218,7 @@ final class Answer implements PageRule, AutoCloseable {
 
     if (state.terminal()) {
 
-      // Ends any open result set, because the attempt may have stopped before its statement
-      // finished.
+      // The attempt may have stopped in the middle of a result.
       endResult(0);
     }
     if (state.terminal() && state != AttemptState.SUCCEEDED) {

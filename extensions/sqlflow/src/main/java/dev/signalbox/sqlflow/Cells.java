@@ -34,7 +34,6 @@ final class Cells {
 
   private Cells() {}
 
-  /** Whether this is an unsigned 64-bit integer type. */
   static boolean isUnsigned(String databaseType) {
     String type = databaseType.toUpperCase(Locale.ROOT);
     return type.equals("UBIGINT") || (type.startsWith("BIGINT") && type.endsWith("UNSIGNED"));
@@ -72,14 +71,11 @@ final class Cells {
     try {
       return unsigned ? unsigned(Long.parseUnsignedLong(text)) : text(text);
     } catch (NumberFormatException e) {
-      return text(text); // An unparsable number is sent as the database's text.
+      return text(text);
     }
   }
 
-  /**
-   * Converts to a UTC timestamp, with or without a zone. Infinities and out-of-range years become
-   * text.
-   */
+  /** Reads a time without a zone as UTC. Infinities and out-of-range years become text. */
   private static Any timestamp(String iso) {
     try {
       LocalDateTime time =

@@ -28,11 +28,6 @@ final class ClientActivity {
 
   private final AtomicLong numbers = new AtomicLong();
 
-  /**
-   * @param renew renews a run's lease
-   * @param cancel cancels an abandoned run
-   * @param blocking the executor for blocking work
-   */
   ClientActivity(
       SqlFlowLimits limits,
       BiConsumer<Caller, RunId> renew,
@@ -64,7 +59,7 @@ final class ClientActivity {
   /** Keeps the run's lease alive for as long as the client needs to decode the rows. */
   void busy(Caller client, RunId run, long rows) {
     long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(rows / ROWS_PER_SECOND);
-    keep(client, run, begin(run), until);
+    renewUntil(client, run, begin(run), until);
   }
 
   private Long begin(RunId run) {
@@ -73,12 +68,12 @@ final class ClientActivity {
     return absence;
   }
 
-  private void keep(Caller client, RunId run, Long absence, long untilNs) {
+  private void renewUntil(Caller client, RunId run, Long absence, long untilNs) {
     if (untilNs - System.nanoTime() <= 0) {
       absent.remove(run, absence);
     } else if (absence.equals(absent.get(run))) {
       renew.accept(client, run);
-      later(limits.lease().dividedBy(4), () -> keep(client, run, absence, untilNs));
+      later(limits.lease().dividedBy(4), () -> renewUntil(client, run, absence, untilNs));
     }
   }
 

@@ -45,24 +45,21 @@ public final class SqlFlowService {
 
   private final Services service;
   private final SqlFlowLimits limits;
-  private final ClientActivity absences;
+  private final ClientActivity activity;
   private final Semaphore large;
   private final SqlFlowJobIds jobIds;
 
-  /**
-   * @param blocking the executor for blocking work, such as one virtual thread per task
-   */
   public SqlFlowService(
       Services service, SqlFlowLimits limits, SqlFlowJobIds jobIds, Executor blocking) {
     this.jobIds = jobIds;
     this.service = service;
     this.limits = limits;
     this.large = new Semaphore(limits.largeAnswersMax());
-    this.absences =
+    this.activity =
         new ClientActivity(
             limits,
             (caller, run) -> service.fetches().present(caller, run),
-            this::cancelForgotten,
+            this::cancelAbandoned,
             blocking);
   }
 
@@ -99,13 +96,10 @@ public final class SqlFlowService {
                     .build());
   }
 
-  /**
-   * The requested namespace, else the default one, else the only one that the caller can run in.
-   */
+  /** The requested namespace, else the default one, else the only one the caller can run in. */
   private static String namespace(Caller caller, String requested) {
     if (caller.kind() != Caller.Kind.USER) {
-      // For a caller that is not an authenticated user, the requested namespace is ignored:
-      // existing SQLFlow clients may send a Kubernetes namespace in that field.
+      // Ignores the request, because existing SQLFlow clients may send a Kubernetes namespace.
       return FullName.DEFAULT;
     }
     if (!requested.isEmpty()) {
@@ -155,7 +149,7 @@ public final class SqlFlowService {
     try (Reading reading = service.fetches().read(caller, state.token(), client);
         Answer answer = new Answer(limits.answerBytesMax(), large, state)) {
       requireRunOfJob(caller, request.getJob().getId(), reading.id(), client);
-      absences.end(reading.id());
+      activity.end(reading.id());
       reading.resume(state.results());
       boolean end = fill(answer, reading);
       Run run = reading.run().orElseThrow(() -> ApiErrors.noSuchRun(reading.id().toString()));
@@ -174,10 +168,7 @@ public final class SqlFlowService {
     }
   }
 
-  /**
-   * Rejects a fetch whose position refers to a different run than its signed job id. Such an id
-   * grants access only to the run that it was issued for.
-   */
+  /** A signed job id grants access only to its own run, whatever run the fetch position names. */
   private void requireRunOfJob(Caller caller, String jobId, RunId run, Presence client) {
     if (SqlFlowJobIds.isSigned(jobId)) {
       try (Reading own = service.fetches().read(caller, SqlFlowJobIds.runToken(jobId), client)) {
@@ -200,8 +191,8 @@ public final class SqlFlowService {
       long nowNs = System.nanoTime();
       if (answer.logged() && !logged) {
         logged = true;
-        long flowNs = nowNs + limits.logDelayMax().toNanos();
-        deadlineNs = deadlineNs - flowNs > 0 ? flowNs : deadlineNs;
+        long flushNs = nowNs + limits.logDelayMax().toNanos();
+        deadlineNs = deadlineNs - flushNs > 0 ? flushNs : deadlineNs;
       }
       if (end || answer.full() || deadlineNs - nowNs <= 0 || over) {
         return end;
@@ -210,10 +201,7 @@ public final class SqlFlowService {
     }
   }
 
-  /**
-   * Rejects runs that are not one sequential program, because SQLFlow clients cannot tell the
-   * results of different tasks apart.
-   */
+  /** Requires one sequential program: SQLFlow clients cannot tell the results of tasks apart. */
   private static void requireProgram(Run run) {
     var tasks = run.spec().tasks();
     // In a sequential program, each task depends on all the tasks before it.
@@ -231,13 +219,12 @@ public final class SqlFlowService {
   private void leave(Caller caller, Run run, Answer answer, Presence client) {
     boolean leased = run.submission().fetchTimeoutMs() > 0 && !run.state().terminal();
     if (leased && client.left()) {
-      // A disconnect cancels the run only if the caller may run jobs in its namespace. Otherwise a
-      // read-only user could cancel another user's run.
+      // A read-only user must not cancel another user's run by disconnecting.
       if (caller.grants().allows(Role.RUNNER, FullName.namespace(run.spec().name()))) {
-        absences.hungUp(caller, run.id());
+        activity.hungUp(caller, run.id());
       }
     } else if (leased) {
-      absences.busy(caller, run.id(), answer.rowsToDecode());
+      activity.busy(caller, run.id(), answer.rowsToDecode());
     }
     if (!answer.hasContent() && !run.state().terminal()) {
       answer.runStatus(run.id() + " " + run.state());
@@ -253,7 +240,7 @@ public final class SqlFlowService {
         false, report.isEmpty() ? ErrorCode.SQLFLOW_FAILED.message(state) : report + "\n" + state);
   }
 
-  private void cancelForgotten(Caller caller, RunId run) {
+  private void cancelAbandoned(Caller caller, RunId run) {
     service
         .control()
         .cancel(

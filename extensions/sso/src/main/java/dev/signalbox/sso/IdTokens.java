@@ -23,11 +23,7 @@ import java.util.Set;
 record IdTokens(SsoProvider.Client client, JWKSet keys) {
   static final String GOOGLE = "https://accounts.google.com";
 
-  /**
-   * Returns the claims of a valid token.
-   *
-   * @param nonce empty for the device flow, which has none
-   */
+  /** Returns the claims of a valid token. The nonce is empty for the device flow. */
   Map<String, Object> verify(JWT token, String nonce) {
     if (!(token instanceof SignedJWT signed)) {
       throw rejected(
@@ -53,8 +49,7 @@ record IdTokens(SsoProvider.Client client, JWKSet keys) {
     } catch (BadJOSEException | JOSEException e) {
       throw rejected(cause(String.valueOf(e.getMessage())));
     }
-    // Checks the authorized party (azp), because the Nimbus library accepts a token that was issued
-    // to another client if this client is among its audiences.
+    // Nimbus accepts another client's token if this client is among its audiences.
     if (!client.id().equals(claims.getOrDefault("azp", client.id()))) {
       throw rejected(foreignAudience());
     }
@@ -72,10 +67,7 @@ record IdTokens(SsoProvider.Client client, JWKSet keys) {
         : client.issuer();
   }
 
-  /**
-   * Translates a validation error of the Nimbus library into an explanation for users. It matches
-   * message text, because Nimbus has no error codes. A test covers each case.
-   */
+  /** Matches the message text, because Nimbus has no error codes. A test covers each case. */
   private String cause(String message) {
     if (message.startsWith("Expired")) {
       return "it has expired; check the clocks of the server and the provider";

@@ -150,10 +150,7 @@ record Logins(Providers providers, LoginHandles handles, Tokens tokens) {
     return session;
   }
 
-  /**
-   * Replaces a stored session, or deletes it if {@code to} is empty. Does nothing if a concurrent
-   * login of the same user has already deleted it.
-   */
+  /** Replaces a session, or deletes it if {@code to} is empty. A deleted session stays deleted. */
   private void change(ApiToken session, Optional<ApiToken> to) {
     tokens.store().update(ApiToken.KIND, session.id(), found -> found.flatMap(_ -> to));
   }

@@ -54,7 +54,6 @@ final class OidcClient {
     }
   }
 
-  /** The result of polling the provider for a device login. */
   sealed interface Poll {
     record Pending(boolean slowDown) implements Poll {}
 
@@ -143,10 +142,7 @@ final class OidcClient {
     return response.getBody();
   }
 
-  /**
-   * Fetches the provider's signing keys. They are not cached, so that a new key works and a
-   * withdrawn one fails at once.
-   */
+  /** Not cached, so that a new signing key works and a withdrawn one fails at once. */
   private JWKSet keys() {
     URI uri = metadata().getJWKSetURI();
     try {
@@ -249,10 +245,7 @@ final class OidcClient {
     return http.send(request);
   }
 
-  /**
-   * Whether to send the client secret by HTTP Basic rather than in the form. Google advertises
-   * both, but documents only the form for the device flow.
-   */
+  /** Google advertises HTTP Basic too, but documents only the form for the device flow. */
   private boolean usesBasicAuthentication() {
     List<ClientAuthenticationMethod> methods = metadata().getTokenEndpointAuthMethods();
     return !provider.client().issuer().equals(IdTokens.GOOGLE)

@@ -29,11 +29,7 @@ import javax.net.ssl.SSLContext;
  * number are limited. Redirects are not followed.
  */
 final class ProviderHttp {
-  /**
-   * The limits of the requests.
-   *
-   * @param timeout for a whole request, including the response's body
-   */
+  /** The timeout covers a whole request, including the response's body. */
   record Limits(Duration timeout, int responseBytes, int concurrent) {
     static final Limits DEFAULT = new Limits(Duration.ofSeconds(15), 1024 * 1024, 32);
   }

@@ -46,8 +46,7 @@ final class Providers {
     SsoProvider provider = effective(settings());
     synchronized (this) {
       if (cached == null || !cached.provider().equals(provider)) {
-        // The replaced client needs no close call: the JDK releases its HTTP client once the last
-        // request has ended.
+        // The JDK releases the replaced HTTP client once its last request has ended.
         cached = clientFor(provider);
       }
       return cached;

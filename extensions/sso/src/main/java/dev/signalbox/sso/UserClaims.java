@@ -15,10 +15,7 @@ record UserClaims(SsoProvider.Claims names, Map<String, Object> values) {
   /** The claims that say whether the email address is verified. Entra ID has only the second. */
   static final List<String> EMAIL_FLAGS = List.of("email_verified", "xms_edov");
 
-  /**
-   * Whether all needed claims are present, so that the UserInfo request can be skipped. Okta sends
-   * email_verified only in UserInfo.
-   */
+  /** Whether the UserInfo request can be skipped. Okta sends email_verified only there. */
   boolean isComplete() {
     return Stream.of(names.username(), names.groups())
         .allMatch(
@@ -64,7 +61,6 @@ record UserClaims(SsoProvider.Claims names, Map<String, Object> values) {
     return all.stream().filter(String.class::isInstance).map(String.class::cast).toList();
   }
 
-  /** Explains an empty list of groups. */
   String whyNoGroups() {
     if ((names.groups().equals("groups") && values.containsKey("hasgroups"))
         || (values.get("_claim_names") instanceof Map<?, ?> moved

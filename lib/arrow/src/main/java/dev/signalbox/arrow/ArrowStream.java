@@ -56,11 +56,7 @@ public final class ArrowStream implements AutoCloseable {
     DYNAMIC
   }
 
-  /**
-   * Writes the schema.
-   *
-   * @param out is written to in large pieces, and closed with the stream
-   */
+  /** Writes the schema. {@code out} gets large writes, and is closed with this stream. */
   public ArrowStream(OutputStream out, List<Column> columns, Typing typing) throws IOException {
     this.out = out;
     this.columns = List.copyOf(columns);
@@ -83,7 +79,6 @@ public final class ArrowStream implements AutoCloseable {
     textOnly = true;
   }
 
-  /** Adds a row given as an API message; see {@link #row(List)}. */
   public void row(Row row) throws IOException, UnfitValueException {
     row(ApiValues.of(row.getValuesList()));
   }

@@ -21,7 +21,6 @@ final class PackedAppender implements RowVisitor {
     this.stream = stream;
   }
 
-  /** Rethrows any failure from appending. */
   void check() throws IOException, UnfitValueException {
     if (unfit != null) {
       throw unfit;

@@ -5,10 +5,7 @@ import java.io.IOException;
 
 /** Reads and writes a cluster's blobs in chunks. Any call may be retried on any server. */
 public interface BlobPort {
-  /**
-   * The largest upload chunk. Even as base64, it fits the default request size limit of an nginx
-   * proxy.
-   */
+  /** Even as base64, an upload chunk fits the default request size limit of an nginx proxy. */
   int WRITE_BYTES_MAX = 512 * 1024;
 
   int READ_BYTES_MAX = 1024 * 1024;

@@ -43,10 +43,7 @@ public record Changes(
         .collect(Collectors.joining());
   }
 
-  /**
-   * Reads the changes from the archive's first entry, or returns {@link #NONE} if that is an
-   * ordinary file.
-   */
+  /** Returns {@link #NONE} if the archive's first entry is an ordinary file. */
   public static Changes read(InputStream archive) throws IOException {
     var tar = new TarArchiveInputStream(archive, StandardCharsets.UTF_8.name());
     TarArchiveEntry first = tar.getNextEntry();

@@ -89,11 +89,7 @@ public final class FileSet {
     }
   }
 
-  /**
-   * Adds what a pattern selects below a directory.
-   *
-   * @return whether it selects anything
-   */
+  /** Adds what a pattern selects below a directory, and returns whether it selects anything. */
   public boolean addMatches(Path directory, PathPattern pattern) throws IOException {
     if (!Files.isDirectory(directory) || !PathPattern.isValid("./" + pattern)) {
       return false;

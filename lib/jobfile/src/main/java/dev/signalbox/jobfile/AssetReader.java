@@ -24,10 +24,7 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Reads a job's assets: a list of paths relative to the job file, a project, or a map from file
- * names to contents.
- */
+/** Reads a job's assets: paths relative to the job file, a project, or inline files. */
 final class AssetReader {
   /** Matches references to the assets directory, which older jobs used to reach their assets. */
   private static final Pattern ASSETS_DIRECTORY =
@@ -73,8 +70,8 @@ final class AssetReader {
    */
   Optional<byte[]> calendar(YamlNode.Scalar at) {
     String path = at.text().replaceFirst("^\\./", "");
-    if (!isProject() && JobKeys.ASSETS.node(job).orElse(null) instanceof YamlNode.Mapping inline) {
-      for (YamlNode.Entry entry : inline.entries()) {
+    if (!isProject()) {
+      for (YamlNode.Entry entry : job.entries(JobKeys.ASSETS.name())) {
         if (entry.key().text().equals(path)) {
           return content(entry);
         }
@@ -142,10 +139,10 @@ final class AssetReader {
     for (TemplateResult result :
         TemplatePool.SHARED.run(new TemplateRequest(true, checked, Map.of(), 0))) {
       if (result.status() != TemplateResult.Status.OK) {
-        boolean ours = result.status() == TemplateResult.Status.UNAVAILABLE;
+        boolean unavailable = result.status() == TemplateResult.Status.UNAVAILABLE;
         problems.add(
             templates.getOrDefault(result.template(), assets),
-            ours ? ErrorCode.TEMPLATE_PROCESS_FAILED : ErrorCode.TEMPLATE_INVALID,
+            unavailable ? ErrorCode.TEMPLATE_PROCESS_FAILED : ErrorCode.TEMPLATE_INVALID,
             result.text());
       }
     }
@@ -154,12 +151,11 @@ final class AssetReader {
   /** The size of each asset, by the name that tasks see. */
   Map<String, Long> sizes() {
     if (!JobKeys.ASSETS.isIn(job)) {
-      // Without an "assets" key, the only stored files are the schedule's holiday calendars. Omit
-      // them, so that they do not affect the tasks' working directories.
+      // The only files are holiday calendars, which must not affect the working directories.
       return Map.of();
     }
     Map<String, Long> sizes = new TreeMap<>(rest.large());
-    files.forEach((name, content) -> sizes.put(made(name), (long) content.length));
+    files.forEach((name, content) -> sizes.put(renderedName(name), (long) content.length));
     return sizes;
   }
 
@@ -186,10 +182,7 @@ final class AssetReader {
         : task.withFiles(task.files().withWorkspace("."));
   }
 
-  /**
-   * Whether the task is a container that neither receives nor produces artifacts. Such a task keeps
-   * its image's working directory.
-   */
+  /** A container that neither receives nor produces artifacts keeps its image's workdir. */
   private static boolean isSelfContained(TaskSpec task) {
     List<String> sources = task.files().sources();
     return !task.container().isNone()
@@ -211,7 +204,7 @@ final class AssetReader {
     return TaskTexts.of(task).anyMatch(text -> ASSETS_DIRECTORY.matcher(text).find());
   }
 
-  private static String made(String name) {
+  private static String renderedName(String name) {
     boolean template = name.endsWith(Assets.TEMPLATE);
     return name.substring(0, name.length() - (template ? Assets.TEMPLATE.length() : 0));
   }
@@ -299,12 +292,12 @@ final class AssetReader {
 
   private void add(Place place, String name, byte[] content) {
     boolean template = name.endsWith(Assets.TEMPLATE);
-    String made = made(name);
-    if (files.containsKey(template ? made : name + Assets.TEMPLATE)) {
+    String rendered = renderedName(name);
+    if (files.containsKey(template ? rendered : name + Assets.TEMPLATE)) {
       problems.add(
           place,
           ErrorCode.JOB_DUPLICATE,
-          "both " + made + " and " + made + Assets.TEMPLATE + " produce " + made + "; remove one");
+          "both " + rendered + " and " + rendered + Assets.TEMPLATE + " produce " + rendered + "; remove one");
     }
     if (template && isProject()) {
       problems.add(

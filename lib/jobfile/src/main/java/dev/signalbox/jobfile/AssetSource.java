@@ -29,9 +29,7 @@ public interface AssetSource {
     return content;
   }
 
-  /**
-   * A source that reads only the files that the parser needs, and assumes that the others exist.
-   */
+  /** A source that reads only the files that the parser needs, and assumes the others exist. */
   default AssetSource contentOnly() {
     return new AssetSource() {
       @Override

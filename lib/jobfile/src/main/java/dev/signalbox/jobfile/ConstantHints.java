@@ -22,10 +22,7 @@ import java.util.stream.Stream;
 
 /** Finds comparisons between a reference and a constant that it can never equal. */
 record ConstantHints(JobSpec job) {
-  /**
-   * The task states that a condition may compare with. Unfinished states are included, because a
-   * trigger rule such as first-done starts a task while other upstream tasks still run.
-   */
+  /** Includes unfinished states, because rules such as first-done do not wait for all upstreams. */
   private static final List<String> STATES =
       Stream.of(TaskState.values()).map(state -> state.name().toLowerCase(Locale.ROOT)).toList();
 
@@ -33,10 +30,7 @@ record ConstantHints(JobSpec job) {
     return in(condition, Condition.Operator::compares);
   }
 
-  /**
-   * Returns the warnings for a condition that filters triggering events. Skips != comparisons,
-   * because a filter may deliberately exclude a value that the job's parameter does not allow.
-   */
+  /** Skips !=, because a filter may exclude a value that the job's parameter does not allow. */
   List<String> inEventFilter(String condition) {
     return in(condition, operator -> operator.compares() && operator != Condition.Operator.UNEQUAL);
   }

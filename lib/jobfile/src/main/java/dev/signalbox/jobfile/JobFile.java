@@ -172,8 +172,7 @@ public final class JobFile {
             assets,
             limits);
     WebhookKeys.check(job, spec, schedule);
-    // The individual settings were validated above, so a problem found here concerns the job's
-    // total size. It has no position, and is reported at the start of the file.
+    // The settings were validated above, so a problem here concerns the job's total size.
     SpecCheck.check(spec)
         .forEach(problem -> problems.add(Place.START, ErrorCode.JOB_TOO_LARGE, problem.toString()));
     return problems.isEmpty()

@@ -36,31 +36,20 @@ public final class JobHints {
   private static final Pattern SHELL_VARIABLE =
       Pattern.compile("\\$\\{?([A-Za-z_]\\w*+)(?!\\.\\w+})");
 
-  /**
-   * Matches the words that a job file must contain to get a warning about a comparison or an
-   * ineffective key. {@link #mayApply} uses it as a cheap prefilter.
-   */
+  /** A file needs one of these words to get a hint about a comparison or an ineffective key. */
   private static final Pattern KEYS =
       Pattern.compile(
           "\\b(if|state|until|defaults|retry|exit-codes|parallel|load|default|(?i:getvariable))\\b");
 
   private static final Pattern STEP = Pattern.compile("[*?\\d]/\\d");
 
-  /**
-   * Matches the start of a shell script: no shebang, or one that names a shell. Scripts in other
-   * languages may use {@code ${a.b}} legitimately, so it is no sign of a mistake there.
-   */
+  /** No shebang, or a shell's. Scripts in other languages may use {@code ${a.b}} legitimately. */
   private static final Pattern SHELL_SCRIPT = Pattern.compile("(?!#!)|#![^\n]*sh\\b");
 
-  /**
-   * Well-known shell variables. Any other {@code $NAME} is likely part of a password or pattern.
-   */
+  /** Any other {@code $NAME} is likely part of a password or pattern. */
   private static final Set<String> COMMON_VARIABLES = Set.of("PATH", "HOME", "USER", "PWD");
 
-  /**
-   * The warnings found so far, keyed by the text that caused them. The copies of a {@code for-each}
-   * task therefore produce only one warning.
-   */
+  /** Keyed by their cause, so that the copies of a {@code for-each} task give only one hint. */
   private final Map<String, String> hints = new LinkedHashMap<>();
 
   private JobHints() {}

@@ -16,11 +16,7 @@ public final class NamespaceWriter {
 
   private NamespaceWriter() {}
 
-  /**
-   * Returns the job file with its namespace, or unchanged if it needs none.
-   *
-   * @param job the job's full name
-   */
+  /** Returns the text unchanged if it needs no namespace. {@code job} is the job's full name. */
   public static String write(String text, String job) {
     String namespace = FullName.namespace(job);
     if (namespace.equals(FullName.DEFAULT)) {

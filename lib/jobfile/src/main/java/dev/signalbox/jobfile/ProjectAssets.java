@@ -28,8 +28,7 @@ public record ProjectAssets(
   }
 
   static Optional<ProjectAssets> read(Fields job) {
-    if (!(JobKeys.ASSETS.node(job).orElse(null) instanceof YamlNode.Mapping map)
-        || map.entries().stream().noneMatch(ProjectAssets::isSetting)) {
+    if (job.entries(JobKeys.ASSETS.name()).stream().noneMatch(ProjectAssets::isSetting)) {
       return Optional.empty();
     }
     Fields fields = JobKeys.PROJECT.open(job, JobKeys.ASSETS);

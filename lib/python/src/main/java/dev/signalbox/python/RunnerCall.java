@@ -60,10 +60,7 @@ public record RunnerCall(
   /** The script prefix for each kind, loaded on first use. */
   private static final Map<Kind, String> HEADS = new ConcurrentHashMap<>();
 
-  /**
-   * What the runner executes. Each kind embeds only the Python modules that it needs, because every
-   * attempt copies them.
-   */
+  /** Each kind embeds only the modules that it needs, because every attempt copies them. */
   public enum Kind {
     PYTHON("call"),
     DBT("call dbt_batches dbt_log dbt_nodes dbt_profile dbt_tables dbt_task"),
@@ -87,8 +84,7 @@ public record RunnerCall(
 
   /** A script that is valid for both {@code /bin/sh} and Python. */
   public String script() {
-    // Writes the runner's arguments as JSON. They consist only of strings, arrays and objects,
-    // which are also valid Python literals.
+    // JSON with only strings, arrays and objects is also valid Python.
     return HEADS.computeIfAbsent(kind, RunnerCall::head)
         + String.join(
             ",",
@@ -136,10 +132,7 @@ public record RunnerCall(
         + "\nstart([";
   }
 
-  /**
-   * Embeds files as comments for bootstrap.py. Python skips comments much faster than it compiles
-   * strings.
-   */
+  /** Embeds files for bootstrap.py. Python skips comments much faster than it compiles strings. */
   private static String comments(String group, Map<String, String> files) {
     return files.entrySet().stream()
         .map(

@@ -42,8 +42,7 @@ final class DateText {
   /** Compiles a strftime pattern. A date-only pattern also accepts a trailing time. */
   private static DateTimeFormatter compile(String pattern) {
     DateTimeFormatterBuilder format = new DateTimeFormatterBuilder().parseCaseInsensitive();
-    // If fields are adjacent, as in %Y%m%d, only their width separates them, so months, days and
-    // times need two digits.
+    // Only their width separates adjacent fields, as in %Y%m%d.
     int digits = pattern.matches(".*%[YymdHIMS]%[YymdHIMS].*") ? 2 : 1;
     for (int at = 0; at < pattern.length(); at++) {
       if (pattern.charAt(at) == '%' && at + 1 < pattern.length()) {

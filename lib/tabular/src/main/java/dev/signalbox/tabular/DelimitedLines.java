@@ -24,10 +24,7 @@ final class DelimitedLines implements Lines {
   private long recordLine = 1;
   private long recordChars;
 
-  /**
-   * @param quotes false if a double quote is an ordinary character
-   * @param skip the number of lines to ignore, whatever they hold
-   */
+  /** Skips {@code skip} lines unparsed. Without {@code quotes}, a double quote is plain text. */
   DelimitedLines(Reader in, char delimiter, boolean quotes, int skip) throws IOException {
     this.in = in;
     this.delimiter = delimiter;

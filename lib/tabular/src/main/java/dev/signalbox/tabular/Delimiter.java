@@ -128,8 +128,7 @@ record Delimiter(char character, boolean quotes, int skip) {
         lines.removeLast();
       }
     } catch (TableFileException e) {
-      // An unclosed quote is not an error if the sample is only the start of the file: it may have
-      // been cut inside a quoted field.
+      // An incomplete sample may have been cut inside a quoted field.
       parsed = !file.isComplete() && String.valueOf(e.getMessage()).endsWith("not closed");
     }
     int header = 0;

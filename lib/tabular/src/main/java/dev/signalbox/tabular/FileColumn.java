@@ -45,9 +45,7 @@ public final class FileColumn {
   private boolean readAsNumber;
   private String firstGrouped = "";
 
-  /**
-   * @param pointIsUsual whether 1.234 is a fraction if nothing shows the decimal separator
-   */
+  /** With {@code pointIsUsual}, 1.234 is a fraction if nothing shows the decimal separator. */
   FileColumn(
       String name, @Nullable ColumnType declared, Style style, char decimal, boolean pointIsUsual) {
     this.pointIsUsual = pointIsUsual;
@@ -61,7 +59,6 @@ public final class FileColumn {
     return name;
   }
 
-  /** Whether the job declares this column's type. */
   public boolean isDeclared() {
     return declared != null;
   }
@@ -75,10 +72,7 @@ public final class FileColumn {
     return declared == null ? guess.type(grows) : declared;
   }
 
-  /**
-   * Returns an error if the values are ambiguous, so that {@link #type} is unsafe for creating a
-   * column.
-   */
+  /** An error if the values are ambiguous, so that {@link #type} is unsafe for a new column. */
   public Optional<TableFileException> doubt() {
     return (doubt.isEmpty() || declared != null || guess.isText())
         ? Optional.empty()
@@ -87,10 +81,7 @@ public final class FileColumn {
                 "column " + Quoting.quote(name) + ": " + doubt, NAME_THE_DECIMAL, null));
   }
 
-  /**
-   * Whether the numbers may really be identifiers, such as version 1.10, because only some have a
-   * trailing zero in their fraction.
-   */
+  /** Whether only some fractions end in 0, which suggests identifiers such as version 1.10. */
   boolean mayBeCodes() {
     return readAsNumber && declared == null && guess.isUnevenlyPadded();
   }
@@ -180,8 +171,7 @@ public final class FileColumn {
       return word(text);
     }
     if (!style.decimalIsGiven && separator < 0 && NumberText.mayBeCode(text)) {
-      // The field could be an identifier, such as a phone number. Read it as a number only if this
-      // column already had decimal numbers; null leaves it as text.
+      // It could be a phone number, so it stays text unless the column already had decimals.
       return decimalWasSeen() ? number(number) : null;
     }
     if (doubt.isEmpty() && isAmbiguous(text)) {

@@ -29,9 +29,7 @@ public record FileLayout(
     TableFileException undecodable,
     List<String> notes) {
 
-  /**
-   * Detects the encoding and the delimiter. A JSON lines file is read in full to collect all keys.
-   */
+  /** Detects the encoding and delimiter. Reads a JSON lines file in full to collect all keys. */
   public static FileLayout ofText(FileKind kind, TextFile.Bytes bytes, FileFormat format)
       throws IOException {
     TextFile text = new TextFile(bytes, format);

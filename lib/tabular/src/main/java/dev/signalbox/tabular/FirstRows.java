@@ -68,16 +68,11 @@ public final class FirstRows {
     if (end <= 0) {
       throw new TableFileException("its first row is too long");
     }
-    // In little-endian UTF-16 a line break is followed by a zero byte. Keep that byte, so that the
-    // cut does not split a character.
+    // In little-endian UTF-16, the zero byte after a line break belongs to it.
     return Arrays.copyOf(text, (text[end] == 0 && end % 2 == 1) ? end + 1 : end);
   }
 
-  /**
-   * Previews a file of any format.
-   *
-   * @param complete whether the source has all rows of the file, so that they can be counted
-   */
+  /** Previews a file of any format. Rows are counted only if the source is {@code complete}. */
   public static TableSample of(Source source, boolean complete) throws IOException {
     List<String> notes = new ArrayList<>();
     FileFormat format = FileFormat.NONE;

@@ -79,10 +79,7 @@ record Header(List<String> names, long line, int first, int titles, boolean gues
         !given && !isConfirmed(header, rows));
   }
 
-  /**
-   * Rejects a file whose next line looks more like the header. A title line can have as many fields
-   * as the header below it.
-   */
+  /** Fails if the next line looks more like the header, since a title can have as many fields. */
   private static void rejectSecondHeader(Line header, List<Line> rows, FileFormat format) {
     if (rows.size() > 2
         && !isConfirmed(header, rows)
@@ -135,10 +132,7 @@ record Header(List<String> names, long line, int first, int titles, boolean gues
     return names;
   }
 
-  /**
-   * Whether the line is clearly a header: it has text above at least one column of numbers or
-   * dates.
-   */
+  /** Whether the line has text above at least one column of numbers or dates. */
   private static boolean isConfirmed(Line header, List<Line> rows) {
     return confirmations(header, rows) > 0;
   }

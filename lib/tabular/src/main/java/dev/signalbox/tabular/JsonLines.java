@@ -23,9 +23,7 @@ final class JsonLines implements Lines {
   private final Lines lines;
   private final Map<String, Integer> positions;
 
-  /**
-   * @param positions the column index of each known key; new keys are added to this map
-   */
+  /** {@code positions} has the column index of each known key. New keys are added to it. */
   JsonLines(Reader in, Map<String, Integer> positions) throws IOException {
     // Splits with NUL as the delimiter. JSON cannot contain it, so each line is one field.
     this.lines = new DelimitedLines(in, '\0', false, 0);

@@ -1,10 +1,6 @@
 package dev.signalbox.tabular;
 
-/**
- * One record of a file.
- *
- * @param number the line or spreadsheet row at which it starts, from 1
- */
+/** One record of a file, with the line or spreadsheet row at which it starts, from 1. */
 public record Line(long number, String[] texts, Form[] forms) {
   /** How a field is represented in the file. */
   public enum Form {

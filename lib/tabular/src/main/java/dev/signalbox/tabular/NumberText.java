@@ -23,10 +23,7 @@ final class NumberText {
 
   private NumberText() {}
 
-  /**
-   * Builds the number pattern. It excludes leading zeros and plus signs, so that codes and phone
-   * numbers stay text.
-   */
+  /** Excludes leading zeros and plus signs, so that codes and phone numbers stay text. */
   private static Pattern pattern(String group, String decimal) {
     String grouped = "[1-9]\\d{0,2}([" + group + " '\u2019\u00a0\u202f])\\d{3}(?:\\3\\d{3}){0,99}";
     String indian = group.equals(",") ? "|[1-9]\\d?(?:,\\d\\d){1,9},\\d{3}" : "";
@@ -35,10 +32,7 @@ final class NumberText {
             + ("(?:" + decimal + "(\\d{1,999}))?" + EXPONENT));
   }
 
-  /**
-   * Normalizes a number to a decimal point and no grouping. Returns null if the text is not a
-   * number with this separator.
-   */
+  /** Normalizes to a decimal point and no grouping; null if not a number with this separator. */
   static @Nullable String read(String text, char decimal) {
     int separator = simpleSeparator(text, decimal);
     if (separator >= 0) {
@@ -130,10 +124,7 @@ final class NumberText {
       return !text;
     }
 
-    /**
-     * Whether points probably group thousands: next to 950, the value 12.000 is unlikely to mean
-     * twelve.
-     */
+    /** Whether points probably group thousands: next to 950, 12.000 is unlikely to mean twelve. */
     boolean doubtsPoint() {
       return whole && roundThousands;
     }

@@ -86,9 +86,7 @@ public final class TableFile {
     return all ? Quotes.EVERYWHERE : needless ? Quotes.MARK_TEXT : Quotes.WHERE_NEEDED;
   }
 
-  /**
-   * Infers each column's decimal separator from its own numbers, or else from the other columns.
-   */
+  /** Infers each column's decimal separator from its own numbers, or else from other columns. */
   private void addColumns(List<Line> rows, FileColumn.Style style, FileFormat format) {
     List<NumberText.Evidence> all = new ArrayList<>();
     Set<Character> shown = new HashSet<>();
@@ -115,9 +113,8 @@ public final class TableFile {
       }
       all.add(evidence);
     }
-    // Decides whether the decimal separator seen in some columns applies to the others. A comma
-    // does only in a semicolon-separated file. Elsewhere "1,2" may be a list, which must not turn
-    // another column's 1.250 into 1250.
+    // A decimal comma applies to other columns only in a semicolon-separated file. Elsewhere "1,2"
+    // may be a list, which must not turn another column's 1.250 into 1250.
     boolean agree = shown.size() == 1 && (layout.delimiter() == ';' || shown.contains('.'));
     char common = agree ? shown.iterator().next() : NumberText.UNKNOWN;
     for (String name : header.names()) {
@@ -218,11 +215,7 @@ public final class TableFile {
     return notes;
   }
 
-  /**
-   * Reads all rows from the start.
-   *
-   * @param targets the type of the column that each value goes to. It settles how a field is read.
-   */
+  /** Reads all rows from the start, parsing each field for the type of its target column. */
   public <E extends Exception> void read(List<TypeId> targets, Sink<E> sink) throws E, IOException {
     TypeId[] types = targets.toArray(TypeId[]::new);
     emptyRows = 0;

@@ -30,7 +30,6 @@ public final class TableFileException extends RuntimeException {
     return getMessage() + (remedy.isEmpty() ? "" : ". " + remedy);
   }
 
-  /** Returns a copy whose message is prefixed with the location. */
   public TableFileException at(String place) {
     return new TableFileException(place + ": " + getMessage(), remedy, guess);
   }

@@ -54,9 +54,7 @@ public final class TextFile {
     }
   }
 
-  /**
-   * Detects gzip by content, because browsers and servers decompress files without renaming them.
-   */
+  /** Detects gzip by content: browsers and servers decompress files without renaming them. */
   static InputStream uncompressed(InputStream raw) throws IOException {
     InputStream in = new BufferedInputStream(raw, 1 << 16);
     try {
@@ -81,8 +79,7 @@ public final class TextFile {
     if (startsWith(start, "fffe") || startsWith(start, "feff")) {
       return StandardCharsets.UTF_16;
     }
-    // Detects UTF-16 without a byte order mark. The first character is nearly always ASCII, so one
-    // of its two bytes is zero, and which one shows the byte order.
+    // UTF-16 without a byte order mark nearly always starts with ASCII, which has one zero byte.
     if (start.length > 1 && (start[0] == 0) != (start[1] == 0)) {
       return start[0] == 0 ? StandardCharsets.UTF_16BE : StandardCharsets.UTF_16LE;
     }
@@ -94,8 +91,7 @@ public final class TextFile {
           "the encoding " + Quoting.quote(format.encoding()) + " is unknown");
     }
     Charset named = Charset.forName(format.encoding());
-    // Accented text in a single-byte encoding is almost never valid UTF-8, so the declared encoding
-    // is wrong.
+    // Accented text in a single-byte encoding is almost never valid UTF-8.
     if (named.canEncode()
         && named.newEncoder().maxBytesPerChar() == 1
         && decode(start, StandardCharsets.UTF_8)

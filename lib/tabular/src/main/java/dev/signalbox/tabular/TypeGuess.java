@@ -84,10 +84,7 @@ final class TypeGuess {
         : TypeId.DECIMAL;
   }
 
-  /**
-   * Whether the number also occurred with another scale. Codes such as 1.1 and 1.10 must stay
-   * distinct.
-   */
+  /** Whether the number also occurred with another scale, like the distinct codes 1.1 and 1.10. */
   private boolean isSpelledTwice(String number, int scale) {
     boolean remembers = fractions < SPELLINGS_MAX;
     if (!remembers && (!padded || scaleMin == scaleMax)) {

@@ -4,10 +4,7 @@ import dev.signalbox.api.v1.BackupSummary;
 
 /** Describes what a backup includes and omits. Backup, verification and restore share this text. */
 public final class BackupText {
-  /**
-   * Printed instead of {@link #contents} for a backup from an older release, which stored no
-   * summary of its contents.
-   */
+  /** Replaces {@link #contents} for a backup from an older release, which stored no summary. */
   public static final String EARLIER_RELEASE =
       "Not included: the databases of namespaces with their own OS user, because an earlier release wrote the backup\n";
 

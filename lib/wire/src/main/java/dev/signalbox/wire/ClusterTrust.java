@@ -68,10 +68,7 @@ public final class ClusterTrust extends X509ExtendedTrustManager {
     return hasName(certificate, SERVER_NAME);
   }
 
-  /**
-   * Whether the certificate is a {@link #LINK_NAME link} to a successor CA, and not an ordinary
-   * subordinate CA.
-   */
+  /** Whether this is a {@link #LINK_NAME link} to a successor CA, not just a subordinate CA. */
   public static boolean isLink(X509Certificate certificate) throws CertificateException {
     return certificate.getBasicConstraints() >= 0 && hasName(certificate, LINK_NAME);
   }
@@ -139,8 +136,7 @@ public final class ClusterTrust extends X509ExtendedTrustManager {
       checkDates(chain[0], Instant.now());
       own.check(chain, authType, engine);
     } else {
-      // Not a certificate of one of the cluster's servers, so the fallback verifier decides. That
-      // includes a proxy's certificate from the same CA, if the cluster uses its organization's CA.
+      // This includes a proxy's certificate from the same CA, if that is the organization's CA.
       other.check(chain, authType, engine);
     }
   }

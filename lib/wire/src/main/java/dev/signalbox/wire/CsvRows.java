@@ -34,9 +34,6 @@ public final class CsvRows implements RowVisitor {
   private boolean first = true;
   private boolean firstInRow;
 
-  /**
-   * @param arrays formats the values that are arrays
-   */
   public CsvRows(OutputStream out, Dialect dialect, JsonText arrays) {
     this.out = new BatchedOutput(out);
     this.dialect = dialect;
@@ -127,8 +124,7 @@ public final class CsvRows implements RowVisitor {
     String text = new String(utf8, offset, count, StandardCharsets.UTF_8);
     boolean number = kind == Kind.DECIMAL && Formulas.isNumber(text);
     byte[] safe = (number ? text : Formulas.disarm(text)).getBytes(StandardCharsets.UTF_8);
-    // Quotes everything but numbers, so that text stays in one cell even if the spreadsheet's CSV
-    // import also splits at spaces.
+    // Quotes all but numbers, because a spreadsheet's CSV import may also split at spaces.
     field(safe, 0, safe.length, number);
   }
 

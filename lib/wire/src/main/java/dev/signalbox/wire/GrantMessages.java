@@ -26,11 +26,7 @@ public final class GrantMessages {
     return Grant.newBuilder().setRole(role).setNamespace(namespace).build();
   }
 
-  /**
-   * Reads and validates grants.
-   *
-   * @throws IllegalArgumentException with a message for users
-   */
+  /** Throws {@link IllegalArgumentException}, with a message for users, for an invalid grant. */
   public static Grants grants(List<Grant> messages) {
     if (messages.size() > Grants.NAMESPACES_MAX) {
       throw new IllegalArgumentException(

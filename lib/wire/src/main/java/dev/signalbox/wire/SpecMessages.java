@@ -28,16 +28,13 @@ public final class SpecMessages {
             .putAllParams(spec.params())
             .setQueue(spec.queue());
     if (spec.timeoutMs() > 0) {
-      message.setTimeout(duration(spec.timeoutMs()));
+      message.setTimeout(Durations.fromMillis(spec.timeoutMs()));
     }
     spec.tasks().forEach(task -> message.addTasks(task(task)));
     return message.build();
   }
 
-  /**
-   * Converts a parameter declaration to an API message. The default value is left unset, because
-   * the declaring job or approval task stores it separately.
-   */
+  /** Leaves the default unset, because the declaring job or approval stores it separately. */
   public static Parameter.Builder parameter(dev.signalbox.core.job.Parameter declared) {
     return Parameter.newBuilder()
         .setName(declared.name())
@@ -56,13 +53,13 @@ public final class SpecMessages {
             .addAllNeeds(task.needs())
             .putAllEnv(task.env())
             .setWorkdir(task.workdir())
-            .setGrace(duration(task.graceMs()))
+            .setGrace(Durations.fromMillis(task.graceMs()))
             .setInput(task.input())
             .setRepeats(!task.get(TaskOption.REPEAT).isNone())
             .addAllRunsOn(task.runsOn());
     action(message, task.action());
     if (task.timeoutMs() > 0) {
-      message.setTimeout(duration(task.timeoutMs()));
+      message.setTimeout(Durations.fromMillis(task.timeoutMs()));
     }
     if (!task.retry().equals(dev.signalbox.core.job.RetryPolicy.NONE)) {
       message.setRetry(retry(task.retry()));
@@ -91,7 +88,7 @@ public final class SpecMessages {
                   .setName(job.name())
                   .putAllParams(job.params())
                   .setVersion(job instanceof Action.NestedJob nested ? nested.version() : 0));
-      case Action.Delay delay -> task.getWaitForBuilder().setDelay(duration(delay.ms()));
+      case Action.Delay delay -> task.getWaitForBuilder().setDelay(Durations.fromMillis(delay.ms()));
       case Action.Until until -> task.getWaitForBuilder().setTime(until.time());
       case Action.Approval approval -> task.getWaitForBuilder().setApproval(approval.question());
       case Action.DatasetWait wait -> task.getWaitForBuilder().setDataset(wait.dataset());
@@ -100,9 +97,8 @@ public final class SpecMessages {
               .setFile(probe.file())
               .setUrl(probe.url())
               .setContains(probe.contains())
-              .setEvery(duration(probe.everyMs()));
-      // The remaining actions are sent as a command line if they have one. Otherwise the API shows
-      // them only in the run's full job definition.
+              .setEvery(Durations.fromMillis(probe.everyMs()));
+      // An action without a command line appears only in the run's full job definition.
       default ->
           ActionCodec.command(action).ifPresent(argv -> task.getCommandBuilder().addAllArgv(argv));
     }
@@ -112,11 +108,11 @@ public final class SpecMessages {
     RetryPolicy.Builder message =
         RetryPolicy.newBuilder()
             .setCount(retry.count())
-            .setDelay(duration(retry.delayMs()))
+            .setDelay(Durations.fromMillis(retry.delayMs()))
             .setMultiplier(retry.multiplier())
             .setJitter(retry.jitter());
     if (retry.delayMaxMs() > 0) {
-      message.setDelayMax(duration(retry.delayMaxMs()));
+      message.setDelayMax(Durations.fromMillis(retry.delayMaxMs()));
     }
     return message.build();
   }
@@ -131,7 +127,5 @@ public final class SpecMessages {
         .build();
   }
 
-  private static Duration duration(long ms) {
-    return Durations.fromMillis(ms);
-  }
+
 }

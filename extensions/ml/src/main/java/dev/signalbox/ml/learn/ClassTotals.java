@@ -20,10 +20,7 @@ final class ClassTotals implements Metrics.Totals {
   private final double[] predicted;
   private final double[] correct;
 
-  /**
-   * A score histogram per class from {@code firstPositive} on; empty unless a ranking metric such
-   * as AUC is requested.
-   */
+  /** A histogram per class from {@code firstPositive} on, if a metric such as AUC needs them. */
   private final List<Histogram> rankings = new ArrayList<>();
 
   private final Scoring scoring;

@@ -116,10 +116,7 @@ public final class Metrics {
     return rows;
   }
 
-  /**
-   * The metrics by name, in the requested order. An undefined metric, such as AUC with one class,
-   * is NaN.
-   */
+  /** The metrics in the requested order. An undefined one, such as AUC with one class, is NaN. */
   public Map<String, Double> values() {
     Map<String, Double> values = new LinkedHashMap<>();
     metrics.forEach(

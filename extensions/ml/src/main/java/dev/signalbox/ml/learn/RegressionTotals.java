@@ -8,10 +8,7 @@ import org.jspecify.annotations.Nullable;
 final class RegressionTotals implements Metrics.Totals {
   private static final int BINS = 1 << 16;
 
-  /**
-   * The smallest divisor of a relative error, so that a label of 0 does not divide by zero. Keras
-   * uses the same value.
-   */
+  /** The smallest divisor of a relative error, as in Keras. A label may be 0. */
   private static final double MIN_LABEL = 1e-7;
 
   private final Moments labels = new Moments();

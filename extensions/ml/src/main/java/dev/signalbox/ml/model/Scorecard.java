@@ -25,10 +25,7 @@ public final class Scorecard {
   private final Metrics baseline;
   private final float[] constant;
 
-  /**
-   * Creates a scorecard that reports the loss, followed by the {@code requested} metrics, or by the
-   * default metrics if that list is empty.
-   */
+  /** Reports the loss, then the {@code requested} metrics, or the defaults if there are none. */
   public Scorecard(List<String> requested, Label label, Scoring scoring) {
     this.label = label;
     this.scoring = scoring;

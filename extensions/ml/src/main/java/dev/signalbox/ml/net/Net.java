@@ -19,9 +19,7 @@ public final class Net implements Predictor {
 
   final Scaling scaling;
 
-  /**
-   * The weights by layer, input and output. A layer's last input is the constant 1, for the biases.
-   */
+  /** The weights by layer, input and output. A layer's last input is always 1, for the biases. */
   final float[][][] weights;
 
   Net(Scaling scaling, float[][][] weights) {
@@ -38,7 +36,6 @@ public final class Net implements Predictor {
     return NetEncoding.decode(bytes);
   }
 
-  /** Creates an untrained network with initial weights. */
   static Net random(Scaling scaling, List<Integer> hidden, int outputs, SplittableRandom random) {
     int[] sizes = new int[hidden.size() + 2];
     Arrays.setAll(

@@ -91,10 +91,7 @@ final class NetEncoding {
     return new Scaling(means, deviations, marked, label[0], label[1]);
   }
 
-  /**
-   * Reads a count no larger than the remaining fields, so corrupt data cannot force a huge
-   * allocation.
-   */
+  /** Reads a count bounded by the remaining fields, so corrupt data cannot exhaust memory. */
   private static int count(ByteBuffer in, int min) {
     require(in.remaining() >= 4);
     int count = in.getInt();

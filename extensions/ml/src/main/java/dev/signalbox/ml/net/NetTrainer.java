@@ -155,8 +155,7 @@ public final class NetTrainer {
         if (!Double.isFinite(loss)) {
           throw diverged();
         }
-        // Passes the full batch size as the divisor even for a short last batch, so that its rows
-        // weigh no more than the others.
+        // A short last batch is divided by the full size too, so that all rows weigh the same.
         optimizer.step(gradient, schedule.batchRows(), schedule.rateAt(step++));
         if (done < rows && step < schedule.steps() && reportIsOverdue()) {
           report(

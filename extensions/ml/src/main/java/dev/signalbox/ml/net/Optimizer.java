@@ -10,10 +10,7 @@ final class Optimizer {
     ADAMAX(0.02),
     NADAM(0.01),
     ADAGRAD(0.1),
-    /**
-     * Implemented as Adagrad, because FTRL-Proximal without its own penalty terms takes the same
-     * steps.
-     */
+    /** Implemented as Adagrad: FTRL-Proximal without its penalty terms takes the same steps. */
     FTRL(0.1),
     ADADELTA(1),
     RMSPROP(0.005),
@@ -50,10 +47,8 @@ final class Optimizer {
   private float secondCorrection;
 
   /**
-   * Creates an optimizer.
-   *
-   * @param penalty the L2 factor: it is multiplied by half the sum of the squared weights,
-   *     excluding biases, and added to the mean loss
+   * The L2 term of the mean loss is {@code penalty} times half the sum of the squared weights,
+   * excluding biases.
    */
   Optimizer(Net net, Rule rule, double momentum, double penalty) {
     this.net = net;

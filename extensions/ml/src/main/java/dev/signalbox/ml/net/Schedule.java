@@ -25,9 +25,7 @@ record Schedule(int batchRows, int stepsPerEpoch, long steps, double rate) {
     return Math.ceilDiv(steps, stepsPerEpoch);
   }
 
-  /**
-   * The learning rate is constant for the first half, then falls to 0 so that the weights settle.
-   */
+  /** The rate is constant for the first half, then falls to 0 so that the weights settle. */
   double rateAt(long step) {
     return rate * Math.min(1, 2.0 * (steps - step) / steps);
   }

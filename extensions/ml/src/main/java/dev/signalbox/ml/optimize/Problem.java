@@ -18,10 +18,7 @@ record Problem(
   static final int VARIABLES_MAX = 250_000;
   static final int TERMS_MAX = 2_000_000;
 
-  /**
-   * The tolerance for constraints, relative to their largest term. The solvers' own tolerances are
-   * no larger.
-   */
+  /** A constraint's tolerance, relative to its largest term. The solvers' own are no larger. */
   private static final double TOLERANCE = 1e-6;
 
   /** A constant plus multiples of distinct variables. */

@@ -19,10 +19,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/**
- * The input rows of an optimization statement, in memory. Columns are looked up by name, as spelled
- * in the statement.
- */
+/** An optimization's input rows, in memory. Columns are named as the statement spells them. */
 final class SelectedRows {
   private static final int SHOWN_CHARS_MAX = 40;
 

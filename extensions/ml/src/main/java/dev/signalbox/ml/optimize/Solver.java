@@ -25,10 +25,7 @@ final class Solver {
   /** Doubles hold every integer up to this. */
   private static final double INTEGER_MAX = 0x1p53;
 
-  /**
-   * The fraction of the time limit after which an unfinished solve counts as timed out. It is below
-   * 1 because a solver can stop slightly early.
-   */
+  /** The share of the time limit that counts as a timeout. A solver can stop slightly early. */
   private static final double TIME_LIMIT_SHARE = 0.9;
 
   @SuppressWarnings("ArrayRecordComponent") // equals is never called.

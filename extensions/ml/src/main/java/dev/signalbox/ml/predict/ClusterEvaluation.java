@@ -1,5 +1,6 @@
 package dev.signalbox.ml.predict;
 
+import dev.signalbox.ml.model.Scorecard;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.ml.cluster.Centers;
 import dev.signalbox.ml.cluster.ClusterTotals;
@@ -58,10 +59,7 @@ final class ClusterEvaluation {
     }
     Map<String, Double> values = totals.metrics();
     values.put("baseline_loss", totals.baselineLoss());
-    StringBuilder line = new StringBuilder("Evaluated " + count + " rows:");
-    values.forEach(
-        (name, value) -> line.append(String.format(Locale.ROOT, " %s=%.6g", name, value)));
-    context.log().line(line.toString());
+    context.log().line("Evaluated " + count + " rows:" + Scorecard.format(values));
     return destination.write(
         values.keySet().stream()
             .map(name -> new TableColumn(name, TableColumn.Type.DOUBLE))

@@ -27,10 +27,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/**
- * TO EVALUATE: writes one row of metrics. The loss comes first, as in SQLFlow, and the baseline's
- * metrics last.
- */
+/** TO EVALUATE: writes one row of metrics, the loss first as in SQLFlow, the baseline's last. */
 public final class Evaluation {
   private static final String BASELINE = "validation.baseline";
   private static final String CONFUSION = "validation.confusion_matrix";
@@ -95,9 +92,8 @@ public final class Evaluation {
   private long writeMetrics(Destination destination, boolean returned)
       throws SQLException, IOException {
     Map<String, Double> values = new LinkedHashMap<>(scorecard.model().values());
-    // By default, the baseline's metrics are included only in rows that are returned to the user.
-    // An output table gets them only on request, because existing SQL programs depend on its set of
-    // columns.
+    // A table gets the baseline's metrics only on request, because existing SQL programs depend on
+    // its columns.
     if (attributes.has(BASELINE) ? attributes.bool(BASELINE) : returned) {
       scorecard.baseline().values().forEach((name, value) -> values.put("baseline_" + name, value));
     }

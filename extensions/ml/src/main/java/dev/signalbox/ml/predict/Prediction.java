@@ -109,8 +109,7 @@ public final class Prediction {
 
   private void compute(ComputedColumns.Selected selected, RowWriter rows)
       throws SQLException, IOException {
-    // Fetches only the model's feature columns. The other selected columns are copied to the result
-    // without being read here.
+    // Only the features are fetched. The other selected columns are copied to the result.
     List<String> features = new ArrayList<>();
     for (String feature : model.features().columns()) {
       int position = ColumnNames.require(selected.columns(), feature, "which the model needs");

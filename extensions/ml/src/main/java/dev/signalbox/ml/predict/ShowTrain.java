@@ -31,8 +31,7 @@ public final class ShowTrain {
       table.addMetrics(versions);
       table.addStatement();
     } else {
-      // For compatibility, starts with the two columns that SQLFlow's SHOW TRAIN returns: Model and
-      // Train Statement.
+      // The first two columns are those of SQLFlow's SHOW TRAIN, for compatibility.
       versions = List.of(Models.version(context, statement.model()));
       table.add("Model", "VARCHAR", _ -> text(statement.model().text()));
       table.addStatement();

@@ -41,10 +41,7 @@ public final class Batches {
     return rows.columns();
   }
 
-  /**
-   * Lowers the row limit of later batches. This bounds the memory of a caller that turns each row
-   * into many values.
-   */
+  /** Lowers the row limit of later batches, to bound the memory of a caller that widens rows. */
   public void limitRows(int limit) {
     rowsMax = Math.clamp(limit, 1, rowsMax);
   }

@@ -82,9 +82,7 @@ public final class Select {
     }
   }
 
-  /**
-   * Reruns the query to get the error message, which DuckDB's driver loses after the first rows.
-   */
+  /** Reruns the query for its error message, which DuckDB's driver loses after the first rows. */
   private static SQLException withReason(Context context, String sql, SQLException error)
       throws SQLException, IOException {
     Database database = context.database();

@@ -43,9 +43,7 @@ public final class Spool implements AutoCloseable {
   private long heapBytes;
   private long nativeBytes;
 
-  /**
-   * @param exact the columns whose numbers must not be rounded, counted from 0
-   */
+  /** Numbers in the {@code exact} columns, counted from 0, are not rounded. */
   public Spool(List<Column> columns, Set<Integer> exact) {
     this.columns = List.copyOf(columns);
     this.exact = Set.copyOf(exact);
@@ -153,8 +151,7 @@ public final class Spool implements AutoCloseable {
   private MemorySegment offHeap(MemorySegment numbers) {
     long bytes = numbers.byteSize();
     if (free.byteSize() < bytes) {
-      // Allocates a large block and slices it, because the native allocator returns large blocks to
-      // the operating system when they are freed.
+      // Large blocks, unlike small ones, return to the operating system when they are freed.
       free = arena.allocate(ValueLayout.JAVA_FLOAT, Math.max(BLOCK_FLOATS, bytes / Float.BYTES));
     }
     MemorySegment segment = free.asSlice(0, bytes).copyFrom(numbers);

@@ -36,8 +36,7 @@ final class CsvImport {
       throws SQLException, IOException {
     Tables tables = new Tables(context);
     long count = 0;
-    // No explicit rollback is needed: a failure ends the SQL program, and its connection then rolls
-    // back.
+    // A failure ends the SQL program, whose connection then rolls back.
     context.database().control("begin");
     for (int i = 0; i < files.size(); i++) {
       Name table = statement.tables().get(i);

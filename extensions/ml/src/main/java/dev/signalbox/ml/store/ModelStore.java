@@ -69,11 +69,7 @@ public final class ModelStore {
     tables.check(name, Tables.Content.MODEL);
   }
 
-  /**
-   * The requested parts of a stored model.
-   *
-   * @param checksums the checksums of all parts, including those not loaded
-   */
+  /** The loaded parts of a stored model, and the checksums of all its parts. */
   record Parts(Map<String, byte[]> loaded, Map<String, String> checksums) {}
 
   /**

@@ -235,10 +235,7 @@ public final class Models {
     }
   }
 
-  /**
-   * Reads a stored model's version number. Models saved before versioning was introduced have none,
-   * and count as version 1.
-   */
+  /** A model that was saved before versioning has no number, and counts as version 1. */
   private static int number(JsonNode header) {
     return header.path(VERSION).asInt(1);
   }

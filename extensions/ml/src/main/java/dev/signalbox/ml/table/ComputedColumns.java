@@ -27,10 +27,7 @@ public final class ComputedColumns {
   /** The column that numbers the selected rows. */
   static final String ROW = "_signalbox_row";
 
-  /**
-   * MySQL expression that widens a FLOAT through its text if that is lossless, so 0.1 does not
-   * become 0.10000000149.
-   */
+  /** Widens a MySQL FLOAT through text if that is lossless, so that 0.1 stays 0.1. */
   private static final String EXACT_FLOAT =
       "if(cast(concat(#) as float) = #, concat(#) + 0e0, # + 0e0) as #";
 
@@ -161,8 +158,7 @@ public final class ComputedColumns {
       case DUCKDB, POSTGRES ->
           session.executeWith(
               create + " as select row_number() over () as " + ROW + ", q.* from (", select, ") q");
-      // MySQL ignores ORDER BY in a subquery, so its rows are numbered by auto_increment instead of
-      // by an outer query.
+      // MySQL ignores ORDER BY in a subquery, so auto_increment numbers the rows.
       case MYSQL ->
           session.executeWith(
               create + " (" + ROW + " bigint auto_increment primary key) as ", select, "");
@@ -170,10 +166,7 @@ public final class ComputedColumns {
     }
   }
 
-  /**
-   * Stores the query's rows in a temporary SQLite table. The column types are read from a view,
-   * because CREATE TABLE AS would turn declared types such as DATE into NUM.
-   */
+  /** Reads the types from a view, because CREATE TABLE AS turns types such as DATE into NUM. */
   private void materializeInSqlite(String create, String select) throws SQLException {
     TableName view = selected.sibling("_signalbox_query");
     // After a failure, the rollback removes the view.
@@ -193,8 +186,7 @@ public final class ComputedColumns {
     List<String> types = session.strings("select type from pragma_table_info(?, ?)", arguments);
     List<String> definitions = new ArrayList<>();
     for (int i = 0; i < names.size(); i++) {
-      // Omits the type ANY: the new table is not STRICT, so SQLite would convert text in such a
-      // column to numbers.
+      // The new table is not STRICT, so a column of type ANY would convert text to numbers.
       String type = types.get(i).equalsIgnoreCase("any") ? "" : types.get(i);
       if (wanted.test(names.get(i))) {
         String safe = PLAIN_TYPE.matcher(type).matches() ? type : session.quote(type);

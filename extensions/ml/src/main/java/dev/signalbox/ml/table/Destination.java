@@ -9,9 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Where the small result of a statement goes: the table after INTO, or else the program's output.
- */
+/** Where a statement's small result goes: the INTO table, or else the program's output. */
 public final class Destination {
   private final ExtendedSql.Context context;
   private final @Nullable Name table;

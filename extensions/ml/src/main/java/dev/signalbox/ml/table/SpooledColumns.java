@@ -20,10 +20,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/**
- * {@link ComputedColumns} with temporary files instead of tables, so it only reads from the query's
- * database.
- */
+/** {@link ComputedColumns} with temporary files, so that the query's database is only read. */
 final class SpooledColumns implements ComputedColumns.Selected, AutoCloseable {
   private static final TableColumn NUMBER =
       new TableColumn(ComputedColumns.ROW, TableColumn.Type.BIGINT);

@@ -13,10 +13,7 @@ import java.util.List;
 
 /** A table that is yet to be created, and will then replace the target. */
 public record StagingTable(Session session, TableName name, TableName target, boolean marked) {
-  /**
-   * Creates the table with these rows, and returns their number. The first {@code keyColumns}
-   * columns identify a row.
-   */
+  /** Creates the table and returns its row count. The first {@code keyColumns} are its key. */
   public long write(List<TableColumn> columns, int keyColumns, RowWriter.Source source)
       throws SQLException, IOException {
     if (session.product() == Product.OTHER) {
@@ -48,8 +45,7 @@ public record StagingTable(Session session, TableName name, TableName target, bo
   }
 
   void create(List<String> items) throws SQLException {
-    // SQLite cannot comment on an existing table, so the comment that marks a result table goes
-    // into CREATE TABLE.
+    // SQLite cannot add a comment to an existing table.
     String comment =
         (marked && session.product() == Product.SQLITE)
             ? "/* " + ReplacementGuard.mark(target) + " */ "

@@ -119,10 +119,7 @@ public final class Tables {
     return replace(name, Content.RESULT, staging -> staging.write(columns, 0, rows));
   }
 
-  /**
-   * Replaces a table. For a model, other writers cannot change the old table while the new one is
-   * filled.
-   */
+  /** Replaces a table. For a model, other writers are locked out while the new one is filled. */
   public long replace(Name name, Content content, Filling filling)
       throws SQLException, IOException {
     TableName target = catalog.resolve(name);

@@ -1,5 +1,6 @@
 package dev.signalbox.ml.train;
 
+import dev.signalbox.ml.model.Scorecard;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.ml.cluster.Centers;
 import dev.signalbox.ml.cluster.ClusterTotals;
@@ -85,7 +86,7 @@ final class ClusterTraining {
     Map<String, Double> metrics = new LinkedHashMap<>();
     totals.metrics().forEach((name, value) -> metrics.put("train-" + name, value));
     metrics.put("baseline-loss", totals.baselineLoss());
-    log("Final metrics:" + Progress.format(metrics));
+    log("Final metrics:" + Scorecard.format(metrics));
     Label label = new Label("cluster_index", "BIGINT", Label.Type.INTEGER, classes);
     return new Model(
         Estimator.of(statement.estimator()).label(),

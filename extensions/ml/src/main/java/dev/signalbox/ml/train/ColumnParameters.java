@@ -32,10 +32,7 @@ final class ColumnParameters {
   private final List<String> sources;
   private final Consumer<String> log;
 
-  /**
-   * For each feature position, whether the statement's COLUMN clause put a different column there
-   * than the query's column order would.
-   */
+  /** For each feature, whether the COLUMN clause moved it from its position in the query. */
   private final List<Boolean> moved = new ArrayList<>();
 
   ColumnParameters(Attributes attributes, Trainer.Plan plan, Consumer<String> log) {
@@ -108,7 +105,6 @@ final class ColumnParameters {
     return bound;
   }
 
-  /** The value of {@code interaction_constraints}. */
   String interactions() {
     List<List<Integer>> groups = new ArrayList<>();
     int numbered = 0;
@@ -155,10 +151,7 @@ final class ColumnParameters {
     return weights;
   }
 
-  /**
-   * Whether each of the first {@code count} features is an input column as it is, so that a
-   * position means the same for columns and features.
-   */
+  /** Whether the first {@code count} features are unencoded columns, so their positions agree. */
   private boolean arePlainColumns(int count) {
     return count <= names.size() && names.subList(0, count).equals(sources.subList(0, count));
   }

@@ -89,8 +89,7 @@ record Fitting(
     Scorecard scorecard = scorecard(training);
     Trainer.Result result = trainer.train(plan, training, validation, null);
     if (result.objective().equals("survival:cox")) {
-      // Skips the metrics below: a Cox model predicts a hazard ratio, which cannot be compared with
-      // the label, a survival time.
+      // A Cox model's hazard ratio cannot be compared with the label, a survival time.
       return result;
     }
     int step = Math.min(BATCH_ROWS_MAX, plan.features().batchRows());

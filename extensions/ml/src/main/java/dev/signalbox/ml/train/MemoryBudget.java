@@ -32,12 +32,7 @@ record MemoryBudget(
   private static final Pattern SIZE = Pattern.compile("(\\d+)(MiB|B)");
   private static final Pattern RESIDENT = Pattern.compile("RssAnon:\\s*(\\d+) kB");
 
-  /**
-   * An estimate of peak memory.
-   *
-   * @param bytes in the heap and outside it
-   * @param heapBytes the part in the heap
-   */
+  /** An estimate of peak memory: the total, and the part in the heap. */
   record Need(long bytes, long heapBytes) {
     Need plus(Need other) {
       return new Need(bytes + other.bytes, heapBytes + other.heapBytes);
@@ -50,8 +45,7 @@ record MemoryBudget(
         size.matches()
             ? Long.parseLong(size.group(1)) * (size.group(2).equals("B") ? 1 : MEBIBYTE)
             : 1024 * MEBIBYTE;
-    // Data may use 60% of the heap, so that it fits into the serial collector's old generation,
-    // which is two thirds of the heap.
+    // 60% fits into the serial collector's old generation, which is two thirds of the heap.
     return new MemoryBudget(
         limit,
         Runtime.getRuntime().maxMemory() * 6 / 10,

@@ -1,5 +1,6 @@
 package dev.signalbox.ml.train;
 
+import dev.signalbox.ml.model.Scorecard;
 import dev.signalbox.ml.feature.Label;
 import dev.signalbox.ml.feature.LabelDerivation;
 import dev.signalbox.ml.learn.Matrix;
@@ -66,13 +67,11 @@ final class NetworkTrainer implements Trainer {
     Map<String, Double> metrics = new LinkedHashMap<>();
     result.training().forEach((name, value) -> metrics.put("train-" + name, value));
     result.validation().forEach((name, value) -> metrics.put("validation-" + name, value));
-    log.accept("Final metrics:" + Progress.format(metrics));
+    log.accept("Final metrics:" + Scorecard.format(metrics));
     return new Result("", 0, metrics, result.net().toBytes());
   }
 
-  /**
-   * Scales the weights to a mean of 1, so that their unit affects neither step size nor penalty.
-   */
+  /** Scales the weights to a mean of 1, so their unit affects neither step size nor penalty. */
   private static float @Nullable [] normalize(float @Nullable [] weights) {
     if (weights != null) {
       double sum = 0;

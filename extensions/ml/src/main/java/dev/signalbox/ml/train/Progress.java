@@ -15,12 +15,9 @@ record Progress(Consumer<String> log, int rounds) {
 
   void report(int round, Map<String, Double> metrics) {
     if (isDue(round)) {
-      log.accept("round " + round + "/" + rounds + ":" + format(metrics));
+      log.accept("round " + round + "/" + rounds + ":" + Scorecard.format(metrics));
     }
   }
 
-  /** Formats the metrics as name=value pairs, each preceded by a space. */
-  static String format(Map<String, Double> metrics) {
-    return Scorecard.format(metrics);
-  }
+
 }

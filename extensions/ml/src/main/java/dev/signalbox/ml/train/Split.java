@@ -25,10 +25,7 @@ final class Split {
   private final Attributes attributes;
   private final @Nullable RowProperty time;
 
-  /**
-   * Each feature's multiplier in the hash of a row. It is derived from the feature's name, so the
-   * hash does not depend on column order.
-   */
+  /** Each feature's factor in a row's hash. It depends on the feature's name, not its position. */
   private final long[] multipliers;
 
   /** For each row, a hash of its values or the bits of its time. */
@@ -43,9 +40,7 @@ final class Split {
     keys = new long[Math.toIntExact(examples.rows().rows())];
   }
 
-  /**
-   * Hashes a feature name. The column name is case-insensitive, but a category after "=" is not.
-   */
+  /** Hashes a feature name. The column is case-insensitive, but a category after "=" is not. */
   private static long multiplier(String feature) {
     int category = feature.indexOf('=');
     long salt = category < 0 ? 0 : mix(feature.substring(category).hashCode());
@@ -135,10 +130,7 @@ final class Split {
     return held;
   }
 
-  /**
-   * Samples each duplicate row independently. Otherwise a table with few distinct rows would lose
-   * whole categories.
-   */
+  /** Samples duplicates independently, or data with few distinct rows would lose categories. */
   private BitSet random() {
     double fraction = fraction(attributes, count);
     long seed = mix(attributes.integer(SEED));

@@ -11,11 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Trains one family of estimators. */
 interface Trainer {
-  /**
-   * A trained model.
-   *
-   * @param rounds the number of boosting rounds in the model; 0 for a network
-   */
+  /** A trained model. {@code rounds} counts its boosting rounds, and is 0 for a network. */
   record Result(String objective, int rounds, Map<String, Double> metrics, byte[] parameters) {
     Result withMetrics(Map<String, Double> values) {
       return new Result(objective, rounds, values, parameters);

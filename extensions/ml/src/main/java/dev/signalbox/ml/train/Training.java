@@ -40,10 +40,7 @@ public final class Training implements AutoCloseable {
   private static final String VALIDATION = "validation.select";
   private static final String WEIGHT = "model.weight_column";
 
-  /**
-   * The minimum number of rows for a default validation split. With fewer, the validation metrics
-   * are mostly noise.
-   */
+  /** Fewer rows are not split by default, because the validation metrics would be mostly noise. */
   private static final int SPLIT_ROWS_MIN = 50;
 
   private final Train statement;
@@ -109,9 +106,7 @@ public final class Training implements AutoCloseable {
     Label label = training.label();
     long selected = training.rows().rows();
     checkMemory(features.width(), label.outputs(), "%,d rows of %,d features");
-    context
-        .log()
-        .line(
+    log(
             String.format(
                 Locale.ROOT,
                 "Training %s on %,d rows of %,d features to predict %s%s.",
@@ -147,9 +142,8 @@ public final class Training implements AutoCloseable {
   }
 
   /**
-   * Creates the split into training and validation rows, or returns null for none. Unless the
-   * statement requests a split, it is skipped for too few rows, too little memory, or when
-   * continuing an earlier model.
+   * Null for no split. Unless the statement requests one, it is skipped for too few rows, too
+   * little memory, or when continuing an earlier model.
    */
   private @Nullable Split split(Examples training, @Nullable Model earlier) {
     if (Split.isOff(attributes)) {
@@ -280,7 +274,7 @@ public final class Training implements AutoCloseable {
     nonFeatures(columns).forEach(position -> unused.remove(columns.get(position).name()));
     earlier.features().columns().forEach(used -> unused.removeIf(used::equalsIgnoreCase));
     if (!unused.isEmpty()) {
-      context.log().line("The earlier model does not use " + ColumnNames.list(unused) + ".");
+      log("The earlier model does not use " + ColumnNames.list(unused) + ".");
     }
     earlier.features().describe().forEach(context.log()::line);
     return examples;
@@ -306,8 +300,7 @@ public final class Training implements AutoCloseable {
       if (e instanceof ReadOnlyException || context.cancellation().cancelled()) {
         throw e;
       }
-      // Points the error at the validation.select attribute, because the database's error position
-      // is relative to that query, not to the user's statement.
+      // The database's error position is relative to that query, not to the user's statement.
       throw new ExtendedException(
           ErrorCode.MODEL_INVALID_ROWS,
           "validation.select failed: " + context.database().failure(e, sql).message(),
@@ -337,8 +330,7 @@ public final class Training implements AutoCloseable {
     spools.add(rows);
     for (Batch batch = batches.next(); batch != null; batch = batches.next()) {
       rows.add(batch);
-      // Checks memory after each batch, so that an oversized result fails early. The estimate is
-      // one feature for each column except the label.
+      // Fails early for an oversized result. Assumes one feature per column, except the label.
       checkMemory(batches.columns().size() - 1, 1, "the first %,d rows of %,d columns");
     }
     if (rows.rows() == 0) {
@@ -347,10 +339,7 @@ public final class Training implements AutoCloseable {
     return rows;
   }
 
-  /**
-   * Checks the memory budget. {@code format} describes the data for the error, given its row count
-   * and width.
-   */
+  /** {@code format} describes the data in the error, given its row count and width. */
   private void checkMemory(int width, int outputs, String format) {
     checkMemory(width, outputs, new Need(0, 0), format);
   }

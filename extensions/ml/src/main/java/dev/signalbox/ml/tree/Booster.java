@@ -188,8 +188,7 @@ public final class Booster implements Predictor {
       }
       JsonNode trees = model.findPath("trees");
       for (int i = 0; i < weights.size(); i++) {
-        // XGBoost stores a leaf's value in split_conditions, where inner nodes have their
-        // thresholds.
+        // XGBoost stores a leaf's value in split_conditions.
         ArrayNode values = (ArrayNode) trees.get(i).get("split_conditions");
         for (int node = 0; node < values.size(); node++) {
           if (trees.get(i).get("left_children").get(node).intValue() < 0) {

@@ -48,10 +48,7 @@ public final class TreeData implements AutoCloseable {
     }
   }
 
-  /**
-   * Copies the features into an XGBoost matrix on all processors. Calls the C function directly,
-   * because XGBoost4J wraps only its single-threaded variant.
-   */
+  /** Calls the C function directly, because XGBoost4J wraps only its single-threaded variant. */
   // A downcall is restricted; the launcher enables native access.
   @SuppressWarnings("restricted")
   private static long copyInParallel(MemorySegment features, long rows, long columns) {

@@ -132,9 +132,7 @@ public final class CheckKeys {
     List<Check> checks = new ArrayList<>();
     int problems = task.problems().count();
     List<YamlNode.Entry> tables =
-        TaskKeys.CHECKS.node(task).orElse(null) instanceof YamlNode.Mapping map
-            ? map.entries()
-            : List.of();
+        task.entries(TaskKeys.CHECKS.name());
     for (YamlNode.Entry entry : tables) {
       String table = entry.key().text();
       if (Bounds.bytes(table) > NAME_BYTES_MAX

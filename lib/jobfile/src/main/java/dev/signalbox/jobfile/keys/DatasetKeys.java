@@ -36,9 +36,7 @@ public final class DatasetKeys {
     return table
         .key(
             "produces",
-            Type.oneOrMore(
-                name -> !name.isNull() && Bounds.isName(name.text()),
-                "dataset names without a namespace, such as [orders, sales.daily]"),
+            Type.names("dataset names without a namespace, such as [orders, sales.daily]"),
             "The [datasets](../guides/datasets.md) that the task's success updates.")
         .maps(
             task -> task.get(TaskOption.DATASETS).produces(),
@@ -69,7 +67,7 @@ public final class DatasetKeys {
 
   private static Optional<Map<String, String>> readDescriptions(Fields task, String key) {
     List<YamlNode.Entry> entries =
-        task.node(key).orElse(null) instanceof YamlNode.Mapping map ? map.entries() : List.of();
+        task.entries(key);
     Map<String, String> texts = new TreeMap<>();
     entries.stream()
         .filter(
@@ -93,9 +91,7 @@ public final class DatasetKeys {
     return table
         .key(
             "sends",
-            Type.oneOrMore(
-                name -> !name.isNull() && Bounds.isName(name.text()),
-                "event names, such as file-arrived"),
+            Type.names("event names, such as file-arrived"),
             "The [events](../guides/polling.md) that the task may send.")
         .maps(
             task -> task.get(TaskOption.SENDS),

@@ -76,7 +76,6 @@ public final class ExtensionKeys {
         .map(ExtensionKeys::outputs);
   }
 
-  /** Reads the action of a task whose type is provided by an extension. */
   static Action read(Fields task) {
     ExtensionKeys keys =
         TaskKeys.EXTENSIONS.stream()

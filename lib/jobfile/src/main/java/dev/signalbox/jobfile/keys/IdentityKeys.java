@@ -9,9 +9,7 @@ import dev.signalbox.jobfile.yaml.YamlNode;
 import java.util.Map;
 import java.util.TreeMap;
 
-/**
- * The keys of {@code identity}. The AWS and Azure keys are shorthand for SDK environment variables.
- */
+/** The keys of {@code identity}. Those for AWS and Azure set SDK environment variables. */
 public final class IdentityKeys {
   private static final String VARIABLE = "SIGNALBOX_IDENTITY_FILE";
   private static final Type<String> AUDIENCE =

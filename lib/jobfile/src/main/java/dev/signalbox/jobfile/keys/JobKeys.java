@@ -29,9 +29,7 @@ import java.util.Optional;
 
 /** The top-level keys of a job file. */
 public final class JobKeys {
-  /**
-   * The job settings that are stored with a run. The schedule and the alerts are not among them.
-   */
+  /** The job settings that are stored with a run, which exclude the schedule and the alerts. */
   public record Job(JobSpec spec, int priority) {
     String namespace() {
       return FullName.namespace(spec.name());

@@ -9,19 +9,12 @@ import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The keys of one kind of map, in the order in which they are written and documented.
- *
- * @param <R> the record that the map describes
- */
+/** The keys of a map that describes an {@code R}, in their written and documented order. */
 public final class KeyTable<R> {
   private final String name;
   private final List<Key<R, ?>> keys = new ArrayList<>();
 
-  /**
-   * Caches {@link #names()}. Computed lazily, because keys and aliases are added after
-   * construction.
-   */
+  /** Computed lazily, because keys and aliases are added after construction. */
   private volatile @Nullable List<String> names;
 
   /** The name identifies the table in the schema and the reference page. */

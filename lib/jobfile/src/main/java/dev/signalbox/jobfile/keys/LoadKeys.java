@@ -21,7 +21,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The keys of {@code load}. */
 final class LoadKeys {
-  /** A file, and how to read it. */
   record Load(String file, FileFormat format) {}
 
   static final KeyTable<Load> TABLE = new KeyTable<>("load");
@@ -123,7 +122,7 @@ final class LoadKeys {
     if (fields.node(key).orElseThrow() instanceof YamlNode.Mapping map) {
       valid = map.entries().size() <= COLUMNS_MAX;
       for (YamlNode.Entry entry : map.entries()) {
-        String type = entry.value() instanceof YamlNode.Scalar scalar ? scalar.text() : "";
+        String type = entry.value().text();
         valid &= isType(type) && Bounds.bytes(entry.key().text()) <= NAME_BYTES_MAX;
         types.put(entry.key().text(), type);
       }

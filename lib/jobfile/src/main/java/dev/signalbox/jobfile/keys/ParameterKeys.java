@@ -97,8 +97,7 @@ public final class ParameterKeys {
     List<YamlNode.Entry> plain = new ArrayList<>();
     for (YamlNode.Entry entry : params.entries()) {
       String name = entry.key().text();
-      // Sets aside simple "name: value" entries for job.variables below. Entries with an invalid
-      // name go there too, because that method reports the error.
+      // job.variables below reads simple "name: value" entries, and reports invalid names.
       if (!(entry.value() instanceof YamlNode.Mapping) || !Bounds.isVariable(name)) {
         plain.add(entry);
         continue;
@@ -190,10 +189,7 @@ public final class ParameterKeys {
         : "";
   }
 
-  /**
-   * Normalizes a boolean parameter's value, such as {@code yes}, so that tasks always receive
-   * {@code true} or {@code false}. Other values are unchanged.
-   */
+  /** Normalizes booleans such as {@code yes}, so that tasks always get "true" or "false". */
   private static String canonical(Parameter.Type type, String value) {
     return type == Parameter.Type.BOOLEAN
         ? Fields.parseBoolean(value).map(String::valueOf).orElse(value)

@@ -209,10 +209,7 @@ public final class PythonKeys {
     return written;
   }
 
-  /**
-   * Marks all scalar values as quoted, so that a YAML null reads as text. Python arguments may be
-   * null, but the reader for maps of variables rejects nulls.
-   */
+  /** Quotes all scalars: a Python argument may be null, which {@code Fields.variables} rejects. */
   static YamlNode withNullsAsText(YamlNode.Mapping params) {
     return new YamlNode.Mapping(
         params.place(),

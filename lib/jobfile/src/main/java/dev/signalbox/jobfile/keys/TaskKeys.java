@@ -87,7 +87,7 @@ public final class TaskKeys {
   public static final Key<TaskSpec, List<String>> TEARS_DOWN =
       option(
           "tears-down",
-          oneOrMore(name -> !name.isNull() && Bounds.isName(name.text()), "task names"),
+          Type.names("task names"),
           TaskOption.TEARS_DOWN,
           "The [set-up tasks](../guides/outcomes.md#set-up-and-teardown) that this task cleans up after.");
   public static final Key<TaskSpec, Boolean> OPTIONAL =
@@ -317,9 +317,7 @@ public final class TaskKeys {
       TABLE
           .key(
               "artifacts-from",
-              oneOrMore(
-                  name -> !name.isNull() && Bounds.isName(name.text()),
-                  "task names, or [] for none"),
+              Type.names("task names, or [] for none"),
               "The upstream tasks whose artifacts this task receives, or `[]` for none. Default: all.")
           .alwaysWritten()
           .from(task -> task.files().sources());
@@ -432,10 +430,7 @@ public final class TaskKeys {
               EXTENSIONS.stream().map(ExtensionKeys::action))
           .toList();
 
-  /**
-   * The keys allowed in a hook, a task that runs before or after the job's other tasks. Its place
-   * in the task graph is fixed, so it has no {@code needs} or loop keys.
-   */
+  /** A hook runs before or after all other tasks, so it has no {@code needs} or loop keys. */
   public static final KeyTable<TaskSpec> HOOK =
       TABLE.subset(
           "hook",

@@ -143,17 +143,13 @@ public enum TaskKind {
                     || task.node("separate")
                         .filter(node -> node.text().matches("(?i)true|yes|y|on"))
                         .isPresent())
-        // A "wait-for" that names nothing to wait for is classified as FILE, whose parser then
-        // reports the error.
+        // A "wait-for" without a target counts as FILE, whose parser reports the error.
         .filter(
-            kind -> kind.target().isEmpty() || kind == FILE || WaitForKeys.has(task, kind.target()))
+            kind -> kind.target().isEmpty() || kind == FILE || task.hasInside(kind.action, kind.target()))
         .findFirst();
   }
 
-  /**
-   * Returns the kind of a parsed action. It is never {@link #QUERY}, because {@code wait-for: sql}
-   * is stored as a repeating SQL task.
-   */
+  /** Never {@link #QUERY}, because {@code wait-for: sql} is stored as a repeating SQL task. */
   public static TaskKind of(Action action) {
     return switch (action) {
       case Action.Command _, Action.Sync _, Action.Loop _ -> COMMAND;
@@ -227,7 +223,6 @@ public enum TaskKind {
     return separate ? new Action.AwaitedJob(name, params) : new Action.NestedJob(name, params);
   }
 
-  /** The job file key that holds this kind's action. */
   public String action() {
     return action;
   }
@@ -253,7 +248,6 @@ public enum TaskKind {
         || keys.contains(" " + key.name() + " ");
   }
 
-  /** Whether this kind inherits the key from the job's {@code defaults}. */
   public boolean inherits(Key<TaskSpec, ?> key) {
     return accepts(key)
         && TaskKeys.DEFAULTS.keys().contains(key)

@@ -58,10 +58,7 @@ public final class TriggerKeys {
 
   private TriggerKeys() {}
 
-  /**
-   * Adds {@code after}, {@code on} and {@code freshness} to the schedule. Unqualified names resolve
-   * in {@code namespace}.
-   */
+  /** Adds {@code after}, {@code on} and {@code freshness}, resolving names in the namespace. */
   public static Schedule readInto(Schedule times, Fields job, String namespace) {
     Fields after = map(job, JobKeys.AFTER, AFTER);
     Fields on = map(job, JobKeys.ON, ON);

@@ -125,6 +125,10 @@ public record Type<T>(
         .as(List.of(), (fields, key) -> Optional.of(fields.items(key, valid, form)));
   }
 
+  static Type<List<String>> names(String form) {
+    return oneOrMore(name -> !name.isNull() && Bounds.isName(name.text()), form);
+  }
+
   static Type<Map<String, String>> variables(int countMax) {
     return SCALAR.map().as(Map.of(), (fields, key) -> Optional.of(fields.variables(key, countMax)));
   }

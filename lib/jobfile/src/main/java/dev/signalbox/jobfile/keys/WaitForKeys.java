@@ -131,11 +131,7 @@ public final class WaitForKeys {
     return name.text().matches("(group|user):\\S.{0,255}") || Role.parse(name.text()).isPresent();
   }
 
-  /** Whether the task has this key inside {@code wait-for}. */
-  static boolean has(Fields task, String key) {
-    return task.node(Action.Wait.KIND).orElse(null) instanceof YamlNode.Mapping map
-        && map.entries().stream().anyMatch(entry -> entry.key().text().equals(key));
-  }
+
 
   /**
    * Adds {@code wait-for} to a task whose other settings are already read. {@code directory} is the

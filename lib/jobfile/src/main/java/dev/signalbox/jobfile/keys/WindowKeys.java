@@ -51,10 +51,7 @@ final class WindowKeys {
 
   private WindowKeys() {}
 
-  /**
-   * Reads a job's data window, the time range that a run processes. The short form, a size such as
-   * {@code 1d}, means the last complete interval of that size before the scheduled time.
-   */
+  /** A bare size such as {@code 1d} means the last complete interval before the scheduled time. */
   private static Optional<Window> read(Fields job, String key) {
     if (job.node(key).orElseThrow() instanceof YamlNode.Scalar size) {
       if (!isSize(size.text())) {

@@ -52,20 +52,14 @@ record AirflowTimes(CronRule rule, ZoneRules zone) {
         .map(Optional::orElseThrow);
   }
 
-  /**
-   * Returns the cron time after {@code last}. For a rule that matches every hour, the local time
-   * difference is added as elapsed time, regardless of clock changes.
-   */
+  /** A rule for every hour adds the local time difference as elapsed time, ignoring DST. */
   private Optional<Instant> next(Instant last) {
     LocalDateTime wall = LocalDateTime.ofInstant(last, zone.getOffset(last));
     return rule.after(wall)
         .map(next -> rule.hasEveryHour() ? last.plus(Duration.between(wall, next)) : later(next));
   }
 
-  /**
-   * Resolves a local time. In a DST gap it moves by the gap's length; in an overlap the later
-   * instant wins.
-   */
+  /** A time in a DST gap moves by the gap's length. In an overlap, the later instant wins. */
   private Instant later(LocalDateTime wall) {
     ZoneOffsetTransition change = zone.getTransition(wall);
     return wall.toInstant(

@@ -30,9 +30,7 @@ final class CalendarReader implements ContentHandler {
   private static final Pattern LINE =
       Pattern.compile("([A-Z0-9_-]++)((?:;(?:[^\":]++|\"[^\"]*+\")*+)?):(.*)", Pattern.DOTALL);
 
-  /**
-   * The parameters that affect dates. Others are dropped, so malformed ones cannot fail parsing.
-   */
+  /** The parameters that affect dates. Others are dropped, because they may be malformed. */
   private static final Pattern PARAMETER = Pattern.compile(";(TZID|RANGE)=(\"[^\"]*+\"|[^\";]*+)");
 
   /** Control characters, which ical4j would drop, joining the text around them. */
@@ -65,11 +63,7 @@ final class CalendarReader implements ContentHandler {
     this.lines = lines;
   }
 
-  /**
-   * Returns the file's VCALENDARs.
-   *
-   * @throws IllegalArgumentException if its structure is invalid or unsupported
-   */
+  /** The VCALENDARs. Throws IllegalArgumentException for an invalid or unsupported structure. */
   static List<CalendarComponent> read(byte[] content) {
     CalendarReader reader = new CalendarReader(unfold(content));
     StringBuilder text = new StringBuilder();

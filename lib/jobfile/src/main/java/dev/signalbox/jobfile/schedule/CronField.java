@@ -4,9 +4,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * A cron field and its range. Parsed values are bit masks, where bit n stands for the number n.
- *
- * @param names the names of its numbers, starting at {@code first}
+ * A cron field and its range. Parsed values are bit masks, where bit n stands for the number n. The
+ * names start at {@code first}.
  */
 record CronField(String what, int first, int last, List<String> names) {
   static final CronField SECOND = new CronField("second", 0, 59, List.of());
@@ -76,12 +75,7 @@ record CronField(String what, int first, int last, List<String> names) {
     return Integer.parseInt(text);
   }
 
-  /**
-   * The nearest set bit, starting at {@code from}.
-   *
-   * @param step 1 to search upward, -1 downward
-   * @return -1 if there is none
-   */
+  /** The nearest set bit at or above {@code from} (below, if {@code step} is -1), or -1. */
   static int nearest(long bits, int from, int step) {
     if (from < 0 || from >= Long.SIZE) {
       return -1;

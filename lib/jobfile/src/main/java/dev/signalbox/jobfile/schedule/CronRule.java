@@ -25,9 +25,7 @@ import org.jspecify.annotations.Nullable;
  * neither pauses nor doubles. With {@link Dst#EXACT}, all rules follow elapsed time.
  */
 public final class CronRule {
-  /**
-   * The search limit. The rarest date, 29 February on a given weekday, can take 40 years to recur.
-   */
+  /** The search limit. 29 February on a given weekday can take 40 years to recur. */
   private static final int MONTHS_MAX = 12 * 41;
 
   private static final long ALL_HOURS = (1 << 24) - 1;
@@ -91,7 +89,7 @@ public final class CronRule {
   /** The next matching time, without Airflow's handling of clock changes. */
   Optional<Instant> after(Instant time, ZoneRules rules) {
     return exact
-        ? asItPasses(time.truncatedTo(ChronoUnit.SECONDS).plusSeconds(1), rules, 1)
+        ? nearestByElapsedTime(time.truncatedTo(ChronoUnit.SECONDS).plusSeconds(1), rules, 1)
         : nearest(wall(time, rules).plusSeconds(1), 1).map(wall -> instant(wall, rules));
   }
 
@@ -105,7 +103,7 @@ public final class CronRule {
   Optional<Instant> before(Instant time, ZoneRules rules) {
     Instant last = time.minusNanos(1).truncatedTo(ChronoUnit.SECONDS);
     return exact
-        ? asItPasses(last, rules, -1)
+        ? nearestByElapsedTime(last, rules, -1)
         : nearest(wall(last, rules), -1).map(wall -> instant(wall, rules));
   }
 
@@ -135,7 +133,7 @@ public final class CronRule {
         : wall.toInstant(zone.getValidOffsets(wall).getFirst());
   }
 
-  private Optional<Instant> asItPasses(Instant first, ZoneRules zone, int step) {
+  private Optional<Instant> nearestByElapsedTime(Instant first, ZoneRules zone, int step) {
     Instant from = first;
     // Bounded, because a rule may match only times in DST gaps. Clocks change less than monthly.
     for (int changes = 0; changes < MONTHS_MAX; changes++) {

@@ -158,13 +158,11 @@ public final class HolidayFile {
     boolean listsDates = original && event.all("RRULE").isEmpty();
     List<String> summary = event.values("SUMMARY");
     for (LocalDate day : starts) {
-      // An event lasts at least one day, because many calendar publishers give a one-day event the
-      // same start and end date.
+      // Many publishers give a one-day event the same start and end date.
       long end = day.toEpochDay() + Math.max(1, length);
       days.set((int) Math.clamp(day.toEpochDay(), 0, DAYS_MAX), (int) Math.clamp(end, 0, DAYS_MAX));
       firstYear = Math.min(firstYear, day.getYear());
-      // Subtracts a week, because a calendar often ends with the next New Year's Day. That year
-      // must not count as covered by the file.
+      // A calendar often ends with the next New Year's Day, but does not cover that year.
       lastYear = Math.max(lastYear, day.minusWeeks(1).getYear());
       if (listsDates) {
         listed.computeIfAbsent(summary, _ -> new IntSummaryStatistics()).accept(day.getYear());
@@ -252,10 +250,7 @@ public final class HolidayFile {
         .map(text -> midnight(local(text.strip(), zone)));
   }
 
-  /**
-   * Parses a date, or a timestamp at midnight, which is how Outlook writes all-day events. Rejects
-   * any other time of day.
-   */
+  /** Accepts a date, or a timestamp at midnight, which is how Outlook writes all-day events. */
   private static LocalDate midnight(String text) {
     LocalDate day = date(text);
     if (text.contains("T") && !text.contains("T000000")) {

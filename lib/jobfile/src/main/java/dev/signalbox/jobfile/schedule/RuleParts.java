@@ -51,7 +51,6 @@ final class RuleParts {
     return new Selection(parts);
   }
 
-  /** The days that {@link #select} matched, computed lazily year by year. */
   final class Selection {
     private final List<List<String>> parts;
     private final Map<YearKind, BitSet> byKind = new HashMap<>();

@@ -33,10 +33,7 @@ import java.util.stream.Stream;
 
 /** Computes a schedule's times (ticks). */
 public final class ScheduleTimes {
-  /**
-   * How far ahead scheduled times are computed. To save memory, the search continues beyond this
-   * only until it has {@link #COUNT_MIN} of them.
-   */
+  /** To save memory, the search stops this far ahead once it has {@link #COUNT_MIN} times. */
   private static final long SOON_MS = 60_000;
 
   private static final int COUNT_MIN = 2;
@@ -74,11 +71,7 @@ public final class ScheduleTimes {
     return TimeZoneRules.of(schedule.timezone(), ZoneId.of(schedule.timezone()).getRules());
   }
 
-  /**
-   * The upcoming scheduled times.
-   *
-   * @param untilMs the list is complete up to this time
-   */
+  /** The upcoming scheduled times. The list is complete up to {@code untilMs}. */
   public record Found(List<Tick> ticks, long untilMs) {}
 
   /** Computes the next scheduled times, omitting missed ones that would not run. */
@@ -107,8 +100,8 @@ public final class ScheduleTimes {
 
   /** Finds more periods that no run's data window covers, continuing after {@code known}. */
   public DatasetRequest.RecordOffTimes offTimes(OffTimes known, int version) {
-    // Finds where to resume: the last scheduled time whose data window ends by known.knownMs(). The
-    // schedule's start and end dates are ignored, so that times outside them do not count as gaps.
+    // Resumes at the last scheduled time whose window ends by knownMs. The schedule's start and end
+    // are ignored, so that times outside them do not count as gaps.
     Tick sample = tick(Instant.ofEpochMilli(known.knownMs()));
     Instant time = Instant.ofEpochMilli(known.knownMs() + sample.timeMs() - sample.toMs());
     Optional<Tick> last = before(time.plusMillis(1)).map(this::tick);
@@ -130,8 +123,7 @@ public final class ScheduleTimes {
       DataWindow.of(tick(tick.fromMs(), untilMs, tick.fromMs())).ifPresent(spans::add);
       untilMs = Math.max(untilMs, tick.toMs());
     }
-    // If the search made no progress, there are no more gaps, so report the whole look-ahead range
-    // as searched.
+    // Without progress there are no more gaps, so the whole look-ahead counts as searched.
     long reachedMs = untilMs > known.knownMs() ? untilMs : known.wantedMs() + SEARCH_AHEAD_MS;
     return new DatasetRequest.RecordOffTimes(
         known.name(), version, known.knownMs(), reachedMs, spans);
@@ -217,7 +209,6 @@ public final class ScheduleTimes {
         .isPresent();
   }
 
-  /** Returns up to {@code countMax} scheduled times after {@code afterMs}. */
   public Found after(long afterMs, int countMax) {
     return after(afterMs, countMax, Long.MAX_VALUE);
   }

@@ -31,10 +31,7 @@ final class CheckTasks {
   private static final Pattern READS_ITEM =
       Pattern.compile("(?i)getvariable\\(\\s*'each['.]|\\$\\{each[.}]");
 
-  /**
-   * When to run the data checks of a {@code for-each} task: if no item failed and at least one
-   * succeeded. Skipped items therefore do not prevent the checks.
-   */
+  /** The trigger of a {@code for-each} task's checks, which skipped items must not prevent. */
   private static final Trigger AFTER_ITEMS =
       new Trigger(List.of(TriggerRule.NONE_FAILED, TriggerRule.ANY_SUCCEEDED), "");
 
@@ -69,8 +66,7 @@ final class CheckTasks {
             .withTimeoutMs(task.timeoutMs())
             .with(TaskOption.POOL, task.get(TaskOption.POOL))
             .with(TaskOption.DATASETS, new DatasetUse(List.of(), withheld));
-    // The checks of a database task reuse its environment, working directory and limits, because
-    // the database credentials may come from that environment.
+    // The database credentials may come from the task's environment.
     boolean sameLogin = task.action() instanceof Action.Database && task.fanOut().isNone();
     byTask.put(
         task.name(),
@@ -91,9 +87,7 @@ final class CheckTasks {
         .filter(_ -> READS_ITEM.matcher(checks.sql().text()).find());
   }
 
-  /**
-   * Inserts each check task after the task that it checks, whose dependents then also wait for it.
-   */
+  /** Inserts each check task after the checked task, whose dependents then wait for both. */
   List<TaskSpec> addTo(List<TaskSpec> tasks) {
     if (byTask.isEmpty()) {
       return tasks;

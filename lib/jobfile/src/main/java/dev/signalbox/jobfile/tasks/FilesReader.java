@@ -57,8 +57,7 @@ final class FilesReader {
 
   private String sqlFile(Fields task) {
     Fields map = TaskKeys.SQL_SOURCE.open(task, TaskKeys.SQL);
-    // An unknown key is probably a misspelling of "file", and is already reported. find() avoids
-    // the second error, for a missing key, that get() would add.
+    // An unknown key, already reported, is probably a misspelled "file". Avoid a second error.
     String file =
         map.hasUnknown() ? TaskKeys.SQL_FILE.find(map).orElse("") : TaskKeys.SQL_FILE.get(map);
     String name = file.isEmpty() ? "" : PathPattern.of(file).toString();

@@ -78,8 +78,7 @@ final class GraphCheck {
   void checkOutputs(List<TaskSpec> expanded) {
     Map<String, TaskSpec> tasks = new TreeMap<>();
     expanded.forEach(task -> tasks.put(task.name(), task));
-    // All copies of a for-each task have the same position in the job file. This set prevents
-    // reporting one mistake for each copy.
+    // The copies of a for-each task share a position, and report each mistake once.
     Set<Reference> reported = new HashSet<>();
     for (TaskSpec task : expanded) {
       for (String name : References.of(task)) {
@@ -120,10 +119,7 @@ final class GraphCheck {
     }
   }
 
-  /**
-   * Reports a reference to an output that the task's type does not have, and returns whether it
-   * did.
-   */
+  /** Reports an output that the task's type does not have, and returns whether it did. */
   private boolean reportUndeclared(TaskSpec source, Reference reference) {
     String output = reference.name().substring(ValueNames.outputsOf(source.name()).length());
     Optional<List<String>> declared =

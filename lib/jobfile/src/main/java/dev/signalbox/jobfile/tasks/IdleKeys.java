@@ -28,7 +28,7 @@ final class IdleKeys {
       hints.add(prefix + "\"retry: statement\" has no effect without \"retries\"");
     }
     for (String key : List.of("no-retry", "retry-after")) {
-      if (!retries && hasInside(task, "exit-codes", key)) {
+      if (!retries && task.hasInside("exit-codes", key)) {
         hints.add(prefix + "\"" + key + "\" has no effect without \"retries\"");
       }
     }
@@ -37,7 +37,7 @@ final class IdleKeys {
     }
     if (kind == TaskKind.LOAD
         && TaskKeys.DATASOURCE.isIn(task)
-        && (hasInside(task, "into", "datasource") || hasInside(task, "into", "artifact"))) {
+        && (task.hasInside("into", "datasource") || task.hasInside("into", "artifact"))) {
       hints.add(prefix + "\"datasource\" has no effect, because \"into\" says where the rows go");
     }
     if ((kind == TaskKind.COMMAND || kind == TaskKind.SCRIPT)
@@ -67,8 +67,5 @@ final class IdleKeys {
     return key.node(task).filter(node -> node.text().equals(text)).isPresent();
   }
 
-  private static boolean hasInside(Fields task, String map, String key) {
-    return task.node(map).orElse(null) instanceof YamlNode.Mapping inner
-        && inner.entries().stream().anyMatch(entry -> entry.key().text().equals(key));
-  }
+
 }

@@ -35,9 +35,7 @@ record ReferenceCheck(TaskSpec task, List<Parameter> declared) {
   private static final Pattern SETS_VARIABLE =
       Pattern.compile("(?i)\\bset\\s+variable\\b|set_config|signalbox\\.[\\w.]+\"?\\s*(=|to\\b)");
 
-  /**
-   * Hints for conditions with a reference that never has a value, and so always uses its default.
-   */
+  /** Hints for references in conditions that never have a value, and so use their default. */
   List<String> hints() {
     return inConditions(each -> each.fallback() != null);
   }
@@ -174,8 +172,7 @@ record ReferenceCheck(TaskSpec task, List<Parameter> declared) {
           case LIST -> "[1]";
           case OBJECT -> "{}";
         };
-    // Evaluates only the reference's first filter. The input type of later filters may depend on a
-    // list's real items, which the sample value does not have.
+    // Only the first filter: the input type of later ones may depend on a list's real items.
     Expression first =
         new Expression(reference.path(), null, reference.filters().stream().limit(1).toList());
     try {

@@ -91,11 +91,9 @@ public final class TaskListReader {
 
   private List<TaskSpec> single(String name, boolean mayBeEmpty) {
     if (TaskKind.of(job).isPresent()) {
-      // The job's missing name has already been reported. Use a placeholder, so that the task is
-      // still validated.
+      // A missing name has been reported. The placeholder lets the task still be validated.
       String task = name.isEmpty() ? "unnamed" : name;
-      // A job's single top-level task is named after the job, so it also gets the job's
-      // "renamed-from" setting.
+      // The task is named after the job, so it also gets the job's "renamed-from".
       TaskSpec own = readWithChecks(task, job.only(JobKeys.SINGLE_TASK.names()));
       return checks.addTo(
           List.of(own.with(TaskOption.RENAMED_FROM, JobKeys.RENAMED_FROM.get(job))));

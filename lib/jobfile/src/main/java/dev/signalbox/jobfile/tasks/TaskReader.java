@@ -286,8 +286,7 @@ final class TaskReader {
     TaskSpec set =
         task.with(TaskOption.IDENTITY, IdentityKeys.read(fields, TaskKeys.IDENTITY.name(), env));
     if (!(task.action() instanceof Action.Database)) {
-      // This task is not run by the SQL process, which alone can open the default database. So
-      // "default" is treated as no data source.
+      // Only the SQL process can open the default database.
       String source = TaskKeys.DATASOURCE.get(fields);
       set = set.with(TaskOption.DATASOURCE, source.equals(Datasource.DEFAULT) ? "" : source);
     }
@@ -355,8 +354,7 @@ final class TaskReader {
   /** The working directory: absolute, relative to the attempt's directory, or empty. */
   private String workdir(Fields fields) {
     String path = WORKDIR.get(fields);
-    // Relative paths are resolved against the job file's directory, except for a container task,
-    // where that directory does not exist.
+    // The job file's directory does not exist in a container.
     String base = CONTAINER.isIn(fields) ? "" : directory;
     if (path.isEmpty()) {
       return CONTAINER.isIn(fields) && PythonKeys.areIn(fields) && files.hasAssets() ? "." : base;

@@ -39,8 +39,8 @@ public final class RunAssets {
       if (problem.isEmpty()
           && task.action() instanceof Action.NestedJob job
           && !job.assets().isNone()) {
-        TaskFiles within = of(run, job.assets(), job.params());
-        bytes += bytes(within);
+        TaskFiles nested = of(run, job.assets(), job.params());
+        bytes += bytes(nested);
         if (bytes > RUN_BYTES_MAX) {
           return new TaskFiles(
               Map.of(),
@@ -48,8 +48,8 @@ public final class RunAssets {
                   "the assets of this run and its sub-jobs exceed the display limit of"
                       + " 32 MiB"));
         }
-        within.files().forEach((name, content) -> all.put(task.name() + "/" + name, content));
-        problem = within.problem();
+        nested.files().forEach((name, content) -> all.put(task.name() + "/" + name, content));
+        problem = nested.problem();
       }
     }
     return new TaskFiles(all, problem);
@@ -57,23 +57,23 @@ public final class RunAssets {
 
   private static TaskFiles of(Run run, Assets assets, Map<String, String> inputs) {
     Map<String, byte[]> files = assets.files();
-    Map<String, byte[]> made = new TreeMap<>(files);
+    Map<String, byte[]> rendered = new TreeMap<>(files);
     var request = new TemplateRequest(false, files, values(run, inputs), run.createdMs());
     for (TemplateResult result : TemplatePool.SHARED.run(request)) {
       if (result.status() != Status.OK) {
-        boolean ours = result.status() == Status.UNAVAILABLE;
+        boolean unavailable = result.status() == Status.UNAVAILABLE;
         return new TaskFiles(
             Map.of(),
-            (ours ? ErrorCode.TEMPLATE_PROCESS_FAILED : ErrorCode.TEMPLATE_RENDER_FAILED)
+            (unavailable ? ErrorCode.TEMPLATE_PROCESS_FAILED : ErrorCode.TEMPLATE_RENDER_FAILED)
                 .message(result.text()));
       }
       String name = result.template();
-      made.remove(name);
-      made.put(
+      rendered.remove(name);
+      rendered.put(
           name.substring(0, name.length() - Assets.TEMPLATE.length()),
           result.text().getBytes(StandardCharsets.UTF_8));
     }
-    return new TaskFiles(made, "");
+    return new TaskFiles(rendered, "");
   }
 
   private static long bytes(TaskFiles files) {

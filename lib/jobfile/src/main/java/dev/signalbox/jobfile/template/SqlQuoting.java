@@ -39,8 +39,7 @@ final class SqlQuoting implements AdvancedFilter {
       Map<String, Object> named) {
     if (interpreter.getConfig().isValidationMode()
         && (arguments.length != 1 || arguments[0] == null || arguments[0].equals(""))) {
-      // A syntax check accepts a missing database argument, because it may come from a job
-      // parameter that has no value until run time.
+      // The database argument may be a job parameter, which has no value until run time.
       return "";
     }
     String database = arguments.length == 0 ? "" : String.valueOf(arguments[0]);
@@ -87,8 +86,7 @@ final class SqlQuoting implements AdvancedFilter {
     }
     return switch (database) {
       case "duckdb", "postgresql" -> quote(text, "\"");
-      // SQLite gets backticks too, because it silently reads a double-quoted name as a string if
-      // there is no such column.
+      // SQLite silently reads a double-quoted name as a string if there is no such column.
       case "sqlite", "mysql", "mariadb" -> quote(text, "`");
       default -> throw needsDatabase("depends on the database");
     };

@@ -58,8 +58,7 @@ final class StrictResolver extends CompositeELResolver {
   @Override
   public @Nullable Object invoke(
       ELContext context, Object base, Object method, Class<?>[] types, Object[] arguments) {
-    // Before calling a method, Jinjava looks its name up as a map key, and getValue records that as
-    // an undefined name. Remove that false entry.
+    // Jinjava first looks a method up as a map key, which getValue records as undefined.
     missing.remove(String.valueOf(method));
     if (base instanceof String text && "split".equals(method) && arguments.length > 0) {
       context.setPropertyResolved(true);

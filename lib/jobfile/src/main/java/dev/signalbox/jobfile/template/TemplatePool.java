@@ -26,10 +26,7 @@ public final class TemplatePool {
   private final Semaphore permits = new Semaphore(PROCESSES_MAX, true);
   private final Deque<TemplateProcess> idle = new ConcurrentLinkedDeque<>();
 
-  /**
-   * An LRU cache by request hash. All tasks of a run make the same request, and an expensive
-   * template should run only once.
-   */
+  /** An LRU cache by request hash, because all tasks of a run make the same request. */
   private final SequencedMap<String, List<TemplateResult>> cache =
       new LinkedHashMap<>(2 * CACHED_MAX, 0.75f, true);
 
@@ -71,8 +68,7 @@ public final class TemplatePool {
     }
     List<TemplateResult> results = process.run(request);
     if (results.getLast().status() == Status.UNAVAILABLE) {
-      // Retries once in a new process, because the pooled one may have just exited after its idle
-      // timeout or a signal.
+      // The pooled process may have just exited after its idle timeout or a signal.
       process = new TemplateProcess(limits);
       results = process.run(request);
     }

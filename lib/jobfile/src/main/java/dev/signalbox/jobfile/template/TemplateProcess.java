@@ -77,11 +77,9 @@ final class TemplateProcess {
     command.add("-Xmx" + limits.heapMib() + "m");
     command.addAll(FLAGS);
     command.addAll(List.of("-cp", classPath(), TemplateProgram.class.getName()));
-    // The parent's working directory may have been deleted, which would prevent a JVM from
-    // starting.
+    // The parent's working directory may be deleted, which prevents a JVM from starting.
     ProcessBuilder builder = new ProcessBuilder(command).directory(new File("/"));
-    // Removes nearly all environment variables from the child JVM. They may hold credentials, and
-    // _JAVA_OPTIONS could override its memory limits.
+    // Variables may hold credentials, and _JAVA_OPTIONS could override the memory limits.
     builder.environment().keySet().removeIf(name -> !name.matches("LANG|LC_.*|TZ|LD_LIBRARY_PATH"));
     process = builder.start();
   }
@@ -126,10 +124,7 @@ final class TemplateProcess {
     return all;
   }
 
-  /**
-   * Sends a request and reads its results. A new process first renders a warm-up template, so that
-   * its startup does not count toward the request's CPU limit.
-   */
+  /** Warms up a new process first, so its startup does not count toward the CPU limit. */
   private int warmExchange(TemplateRequest request, List<TemplateResult> results)
       throws IOException {
     if (!warm) {

@@ -17,10 +17,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/**
- * The main class of the {@link TemplateProcess}. Reads requests from standard input and writes a
- * result for each template to standard output.
- */
+/** The main class of the {@link TemplateProcess}: requests on stdin, results on stdout. */
 final class TemplateProgram {
   /** The exit code of a JVM with {@code -XX:+ExitOnOutOfMemoryError}. */
   static final int OUT_OF_MEMORY = 3;

@@ -7,11 +7,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 
-/**
- * The result of one template.
- *
- * @param text the rendered file, or the error message
- */
+/** The result of one template. The text is the rendered file or the error message. */
 public record TemplateResult(String template, Status status, String text) {
   /** The total size limit for one task's rendered files. */
   static final int BYTES_MAX = 2 * Assets.BYTES_MAX;

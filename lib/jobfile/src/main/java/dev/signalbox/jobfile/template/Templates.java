@@ -41,7 +41,7 @@ public final class Templates {
   private static final int DEPTH_MAX = 10;
 
   /** These filters are disabled, because their libraries are not bundled. */
-  private static final Set<String> WITHOUT = Set.of("ipaddr", "ipv4", "ipv6");
+  private static final Set<String> DISABLED_FILTERS = Set.of("ipaddr", "ipv4", "ipv6");
 
   private static final String UNKNOWN = "UnknownTokenException: Unknown token found: ";
 
@@ -50,12 +50,7 @@ public final class Templates {
   private final StrictResolver resolver = new StrictResolver();
   private int steps;
 
-  /**
-   * Creates a renderer.
-   *
-   * @param files the files that templates may include, by path
-   * @param nowMs the current time as templates see it
-   */
+  /** Templates may include the {@code files}, and see {@code nowMs} as the current time. */
   public Templates(Map<String, byte[]> files, long nowMs) {
     this(files, nowMs, false);
   }
@@ -70,7 +65,7 @@ public final class Templates {
                 .withNestedInterpretationEnabled(false)
                 .withKeepTrailingNewline(true)
                 .withElResolver(resolver)
-                .withDisabled(Map.of(Library.FILTER, WITHOUT))
+                .withDisabled(Map.of(Library.FILTER, DISABLED_FILTERS))
                 .withMaxOutputSize(Assets.BYTES_MAX)
                 .withMaxStringLength(Assets.BYTES_MAX)
                 .withMaxListSize(STEPS_MAX)
@@ -121,7 +116,7 @@ public final class Templates {
           error.getReason() == ErrorReason.SYNTAX_ERROR
               || error.getReason() == ErrorReason.DISABLED;
       if (syntax || !jinjava.getGlobalConfig().isValidationMode()) {
-        String why = steps > STEPS_MAX ? "it takes more than " + STEPS_MAX + " steps" : told(error);
+        String why = steps > STEPS_MAX ? "it takes more than " + STEPS_MAX + " steps" : describe(error);
         throw new TemplateException(name, error.getLineno(), why);
       }
     }
@@ -134,8 +129,7 @@ public final class Templates {
   private void rejectMissing(String template) throws TemplateException {
     for (Map.Entry<String, Integer> missing : resolver.missing().entrySet()) {
       String name = missing.getKey();
-      // An undefined name is allowed if a template guards it with "default" or "is defined".
-      // Searches all files, because the guard may be in an included one.
+      // Searches all files, because a "default" or "is defined" guard may be in an included one.
       if (files.values().stream()
           .noneMatch(
               file -> StrictResolver.isOptional(name, new String(file, StandardCharsets.UTF_8)))) {
@@ -145,7 +139,7 @@ public final class Templates {
     }
   }
 
-  private static String told(TemplateError error) {
+  private static String describe(TemplateError error) {
     String message = Problems.printable(String.valueOf(error.getMessage()));
     return message.startsWith(UNKNOWN)
         ? Problems.quote(message.substring(UNKNOWN.length())) + " has no value"

@@ -63,10 +63,7 @@ public record Stubs(Map<String, List<End>> given) {
     return all;
   }
 
-  /**
-   * Creates placeholder receivers: for each event that a task sends but no job in the test listens
-   * to, a job that starts on that event and does nothing.
-   */
+  /** Creates a no-op job for each event that a task sends but no job in the test listens to. */
   private static List<JobDefinition> receivers(List<JobDefinition> jobs) {
     Set<String> events = new TreeSet<>();
     for (JobDefinition job : jobs) {
@@ -131,9 +128,7 @@ public record Stubs(Map<String, List<End>> given) {
     return task.action() instanceof Action.Database && awaitedOutputs(task).contains(READY);
   }
 
-  /**
-   * The attempt's stubbed result. Tasks without a stub inherit that of their loop or nested job.
-   */
+  /** The attempt's stubbed result. A task without a stub uses that of its loop or nested job. */
   public End end(Run run, int task, int attempt, long nowMs) {
     TaskSpec spec = run.taskSpec(task);
     Stream<String> names =
@@ -169,8 +164,7 @@ public record Stubs(Map<String, List<End>> given) {
     if (spec.action() instanceof Action.DatasetWait
         || spec.action() instanceof Action.Delay
         || spec.action() instanceof Action.AwaitedJob) {
-      // These tasks need no stubbed result: the state machine completes them when the dataset is
-      // ready, the delay has passed, or the awaited job has ended.
+      // The state machine completes these tasks itself.
       return End.NEVER;
     }
     if (!(spec.action() instanceof Action.Until until)) {

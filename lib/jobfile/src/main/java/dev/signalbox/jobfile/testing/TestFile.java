@@ -81,11 +81,7 @@ public final class TestFile {
   private final Problems problems = new Problems();
 
   public sealed interface Result {
-    /**
-     * A valid test file.
-     *
-     * @param jobs the paths of job files, relative to the test file's directory; may be empty
-     */
+    /** A valid test file. The job paths, if any, are relative to its directory. */
     record Good(List<String> jobs, List<JobTest> tests) implements Result {}
 
     record Bad(List<Problem> problems) implements Result {}
@@ -291,7 +287,7 @@ public final class TestFile {
         fields,
         real ? List.of("kind") : List.of("seed", "datasources", "secrets", "timeout"),
         real ? "no " + REAL : REAL);
-    if (fields.node("kind").filter(kind -> first(kind).equals("dataset")).isPresent()) {
+    if (fields.node("kind").filter(kind -> kind.text().equals("dataset")).isPresent()) {
       require(fields, "updates");
       reject(fields, List.of("params", "tick"), "another \"kind\"; the updates set the window");
     }
@@ -303,7 +299,7 @@ public final class TestFile {
       problems.add(
           node.place(), ErrorCode.JOB_WRONG_TYPE, Problems.quote(key) + " must be a string");
     }
-    return first(node);
+    return node.text();
   }
 
   private Map<String, String> textsByName(String key, YamlNode node) {
@@ -329,13 +325,12 @@ public final class TestFile {
   /** The stubbed results of a task's attempts, in order. The last applies to all later attempts. */
   private List<End> ends(String task, YamlNode node) {
     List<End> ends = new ArrayList<>();
-    List<YamlNode> items = node instanceof YamlNode.Sequence list ? list.items() : List.of(node);
-    for (YamlNode item : items) {
+    for (YamlNode item : node.items()) {
       if (item instanceof YamlNode.Mapping values) {
         ends.add(new End(Outcome.exited(0).with(values(task, values)), 0));
         continue;
       }
-      String text = first(item);
+      String text = item.text();
       if (text.equals("no-answer")) {
         ends.add(End.NEVER);
         continue;
@@ -365,7 +360,7 @@ public final class TestFile {
         ValueType type =
             entry.value() instanceof YamlNode.Scalar ? ValueType.UNKNOWN : ValueType.JSON;
         outputs.put(
-            entry.key().text(), new TypedValue(first(YamlJson.flatten(entry.value())), type));
+            entry.key().text(), new TypedValue(YamlJson.flatten(entry.value()).text(), type));
       } else {
         problems.add(
             entry.key().place(),
@@ -387,15 +382,10 @@ public final class TestFile {
   }
 
   private static List<String> texts(YamlNode node) {
-    List<YamlNode> items = node instanceof YamlNode.Sequence list ? list.items() : List.of(node);
-    return items.stream()
-        .map(item -> item instanceof YamlNode.Scalar scalar ? scalar.text() : "")
-        .toList();
+    return node.items().stream().map(YamlNode::text).toList();
   }
 
-  private static String first(YamlNode node) {
-    return node instanceof YamlNode.Scalar scalar ? scalar.text() : "";
-  }
+
 
   private Expected expected(YamlNode node, boolean between, boolean real) {
     Fields fields = Fields.of(problems, "\"expect\"", node, EXPECT_KEYS);
@@ -427,7 +417,7 @@ public final class TestFile {
   }
 
   private String word(YamlNode node, Enum<?>[] states) {
-    String text = first(node).toUpperCase(Locale.ROOT);
+    String text = node.text().toUpperCase(Locale.ROOT);
     List<String> known = Arrays.stream(states).map(Enum::name).toList();
     if (!known.contains(text)) {
       problems.add(

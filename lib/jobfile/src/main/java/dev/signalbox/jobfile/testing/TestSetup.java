@@ -19,8 +19,7 @@ public record TestSetup(
   public record Value(String text, boolean fromEnvironment) {
     public String in(Map<String, String> environment) {
       String value = fromEnvironment ? environment.getOrDefault(text, "") : text;
-      // Treats an empty variable as missing, because CI systems set a secret to "" when a build may
-      // not read it.
+      // CI systems set a secret to "" when a build may not read it.
       if (fromEnvironment && value.isEmpty()) {
         throw new IllegalArgumentException(
             "the test needs the environment variable " + text + ", which is unset or empty");

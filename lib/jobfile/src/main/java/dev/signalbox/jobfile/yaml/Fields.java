@@ -47,11 +47,7 @@ public final class Fields {
     return of(problems, what, node, known, Map.of());
   }
 
-  /**
-   * As {@link #of(Problems, String, YamlNode, List)}.
-   *
-   * @param removed keys that were known once, with what to write instead
-   */
+  /** {@code removed} maps keys that are not accepted here to advice on what to write instead. */
   public static Fields of(
       Problems problems,
       String what,
@@ -104,7 +100,6 @@ public final class Fields {
         "duplicate key " + Problems.quote(key.text()) + " in " + what + "; remove one");
   }
 
-  /** Returns a copy with only these keys. */
   public Fields only(List<String> keys) {
     Fields some = new Fields(problems, what, place);
     some.map = map;
@@ -171,6 +166,15 @@ public final class Fields {
 
   public Optional<YamlNode> node(String key) {
     return Optional.ofNullable(entries.get(key)).map(YamlNode.Entry::value);
+  }
+
+  /** The entries of a key's value; empty if it is absent or not a map. */
+  public List<YamlNode.Entry> entries(String key) {
+    return node(key).orElse(null) instanceof YamlNode.Mapping inner ? inner.entries() : List.of();
+  }
+
+  public boolean hasInside(String key, String innerKey) {
+    return entries(key).stream().anyMatch(entry -> entry.key().text().equals(innerKey));
   }
 
   public Place keyPlace(String key) {

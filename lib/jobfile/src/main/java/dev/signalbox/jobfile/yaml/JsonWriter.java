@@ -21,7 +21,6 @@ public final class JsonWriter {
     };
   }
 
-  /** The text as a JSON string, in quotes. */
   public static String quote(String text) {
     StringBuilder quoted = new StringBuilder(text.length() + 2).append('"');
     for (int i = 0; i < text.length(); i++) {

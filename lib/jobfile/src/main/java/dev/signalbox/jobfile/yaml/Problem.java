@@ -2,12 +2,7 @@ package dev.signalbox.jobfile.yaml;
 
 import dev.signalbox.core.error.ErrorCode;
 
-/**
- * An error at a position in a file.
- *
- * @param code see docs/reference/errors.md
- * @param message what is wrong and how to fix it
- */
+/** An error in a file. The message says what is wrong and how to fix it. */
 public record Problem(Place place, ErrorCode code, String message) {
   /** A line and column in a text, both counted from 1. */
   public record Place(int line, int column) implements Comparable<Place> {
@@ -21,7 +16,6 @@ public record Problem(Place place, ErrorCode code, String message) {
     }
   }
 
-  /** Returns this problem moved down by the given number of lines. */
   public Problem below(int lines) {
     return new Problem(new Place(place.line() + lines, place.column()), code, message);
   }

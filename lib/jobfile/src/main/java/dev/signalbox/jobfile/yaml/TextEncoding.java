@@ -48,10 +48,7 @@ public final class TextEncoding {
         : StandardCharsets.UTF_8;
   }
 
-  /**
-   * Whether a text file can plausibly start with this code point: a byte order mark or an ASCII
-   * character.
-   */
+  /** A text file plausibly starts with a byte order mark or an ASCII character. */
   private static boolean startsText(int codePoint) {
     return codePoint == 0xfeff || (codePoint >= '\t' && codePoint <= '~');
   }

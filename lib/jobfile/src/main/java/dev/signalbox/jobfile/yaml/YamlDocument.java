@@ -5,19 +5,11 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/**
- * One document of a YAML file.
- *
- * @param text its part of the file, which is valid YAML on its own
- * @param linesBefore how many lines of the file precede it
- */
+/** One document of a YAML file, valid on its own, and the number of lines before it. */
 public record YamlDocument(String text, int linesBefore) {
   private static final Pattern LINE = Pattern.compile("([^\r\n]*+)(?:\r\n|\r|\n|\\z)");
 
-  /**
-   * Matches the marker that starts a YAML document. YAML forbids such a line inside any value, so a
-   * file can be split into documents without parsing it.
-   */
+  /** YAML forbids this line inside any value, so a file can be split without parsing it. */
   private static final Pattern START = Pattern.compile("---(?:[ \t]|$)");
 
   private static final Pattern END = Pattern.compile("\\.\\.\\.(?:[ \t]|$)");

@@ -18,7 +18,6 @@ public final class YamlJson {
         : new YamlNode.Scalar(node.place(), json(node), false);
   }
 
-  /** Applies {@link #flatten} to each value of a map. */
   public static YamlNode flattenValues(YamlNode node) {
     return node instanceof YamlNode.Mapping map
         ? new YamlNode.Mapping(

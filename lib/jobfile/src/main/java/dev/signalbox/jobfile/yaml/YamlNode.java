@@ -20,11 +20,7 @@ public sealed interface YamlNode {
     return List.of(this);
   }
 
-  /**
-   * A scalar.
-   *
-   * @param plain true when it was written without quotes
-   */
+  /** A scalar, which is {@code plain} if it was written without quotes. */
   record Scalar(Place place, String text, boolean plain) implements YamlNode {
     public boolean isNull() {
       return plain

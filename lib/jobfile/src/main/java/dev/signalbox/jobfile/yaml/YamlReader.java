@@ -108,9 +108,7 @@ public final class YamlReader {
     return event instanceof ScalarEvent scalar && scalar.isPlain() && scalar.getValue().isEmpty();
   }
 
-  /**
-   * Suggests quotes for a value, typically a cron rule, that starts with a special YAML character.
-   */
+  /** Suggests quotes for a value, often a cron rule, that starts with a special character. */
   private static Optional<String> unquoted(String text, @Nullable Mark mark) {
     String value =
         mark == null

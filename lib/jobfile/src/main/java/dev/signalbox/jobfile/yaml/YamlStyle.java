@@ -38,10 +38,7 @@ public final class YamlStyle extends Representer {
     return new Yaml(new YamlStyle(options), options).dump(document);
   }
 
-  /**
-   * Chooses the YAML style for a string. Requesting the plain style is safe, because SnakeYAML adds
-   * quotes where the text needs them.
-   */
+  /** Requesting the plain style is safe, because SnakeYAML adds quotes where they are needed. */
   private Node scalar(String text) {
     // A cron rule is quoted, so that it stays valid YAML if a user makes its first field a star.
     ScalarStyle oneLine = text.contains(" *") ? ScalarStyle.SINGLE_QUOTED : ScalarStyle.PLAIN;

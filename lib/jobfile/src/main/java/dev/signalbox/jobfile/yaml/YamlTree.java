@@ -89,8 +89,7 @@ final class YamlTree {
     checkTag(((CollectionStartEvent) event).getTag(), place);
     count(place, 1, 0, depth);
     if (event instanceof MappingStartEvent start) {
-      // Takes the map's position from the end of the parser's start event, because that event also
-      // covers any anchor and tag before the map.
+      // The start event also covers any anchor and tag before the map, so use its end.
       Place end = YamlReader.place(start.getEndMark());
       return mapping(start.isFlow() ? new Place(end.line(), end.column() - 1) : end, depth);
     }
@@ -163,7 +162,7 @@ final class YamlTree {
             "a map can have only one merge key; write <<: [*first, *second]");
       } else {
         hasMergeKey = true;
-        merged.addAll(value instanceof YamlNode.Sequence list ? list.items() : List.of(value));
+        merged.addAll(value.items());
       }
     }
     return new YamlNode.Mapping(place, hasMergeKey ? merge(entries, merged) : entries);

@@ -32,27 +32,27 @@ final class Block {
   }
 
   void i8(long value) {
-    int at = room(1);
+    int at = reserve(1);
     bytes[at] = (byte) value;
   }
 
   void i16(long value) {
-    int at = room(Short.BYTES);
+    int at = reserve(Short.BYTES);
     I16.set(bytes, at, (short) value);
   }
 
   void i32(long value) {
-    int at = room(Integer.BYTES);
+    int at = reserve(Integer.BYTES);
     I32.set(bytes, at, (int) value);
   }
 
   void i64(long value) {
-    int at = room(Long.BYTES);
+    int at = reserve(Long.BYTES);
     I64.set(bytes, at, value);
   }
 
   void zeros(int count) {
-    int at = room(count);
+    int at = reserve(count);
     Arrays.fill(bytes, at, at + count, (byte) 0);
   }
 
@@ -61,7 +61,7 @@ final class Block {
   }
 
   void bytes(byte[] from, int offset, int count) {
-    int at = room(count);
+    int at = reserve(count);
     System.arraycopy(from, offset, bytes, at, count);
   }
 
@@ -79,7 +79,7 @@ final class Block {
     return ByteBuffer.wrap(bytes, 0, size);
   }
 
-  private int room(int count) {
+  private int reserve(int count) {
     int at = size;
     int needed = Math.addExact(at, count);
     if (needed > bytes.length) {

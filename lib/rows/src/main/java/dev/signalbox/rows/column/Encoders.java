@@ -20,10 +20,7 @@ final class Encoders {
   /** A double represents every integer up to this magnitude exactly. */
   private static final long EXACT_DOUBLE_MAX = 1L << 53;
 
-  /**
-   * The maximum number of digits in a float's shortest decimal form. A number with more digits did
-   * not come from a float.
-   */
+  /** The most digits in a float's shortest decimal form. */
   private static final int FLOAT_DIGITS_MAX = 9;
 
   private Encoders() {}
@@ -49,7 +46,6 @@ final class Encoders {
     };
   }
 
-  // ---- numbers -------------------------------------------------------------------------------
 
   static Vector.Encoder whole(int bits, boolean signed) {
     if (bits == Long.SIZE) {
@@ -104,10 +100,7 @@ final class Encoders {
     return true;
   }
 
-  /**
-   * Accepts floats that were widened through their decimal text: the float 0.1 arrives as the
-   * double nearest to 0.1.
-   */
+  /** Accepts floats widened through decimal text: 0.1f arrives as the double nearest to 0.1. */
   static boolean float32(Value value, Block into) {
     if (!(value instanceof Value.Real real)) {
       return false;
@@ -161,7 +154,6 @@ final class Encoders {
     }
   }
 
-  // ---- dates and times -----------------------------------------------------------------------
 
   static boolean date32(Value value, Block into) {
     try {
@@ -226,7 +218,6 @@ final class Encoders {
         : Math.addExact(Math.multiplyExact(second + 1, perSecond), fraction - perSecond);
   }
 
-  // ---- bytes and texts -----------------------------------------------------------------------
 
   static boolean binary(Value value, Block into) {
     if (!(value instanceof Value.Bytes bytes)) {
@@ -242,10 +233,7 @@ final class Encoders {
     return true;
   }
 
-  /**
-   * Returns the value's text if it has this kind. Otherwise returns an empty string, which every
-   * caller rejects.
-   */
+  /** For another kind, returns an empty string, which every caller rejects. */
   private static String text(Value value, Kind kind) {
     return value instanceof Value.Text text && text.kind() == kind ? text.value() : "";
   }

@@ -39,10 +39,7 @@ public final class Vector {
     return layout;
   }
 
-  /**
-   * Appends a value. Returns false if the column's type cannot represent it, and the caller must
-   * then discard the row.
-   */
+  /** Returns false if the type cannot hold the value. The caller must then discard the row. */
   public boolean append(Value value) {
     boolean isNull = value instanceof Value.Null;
     boolean fits = true;
@@ -61,10 +58,7 @@ public final class Vector {
     return fits;
   }
 
-  /**
-   * Like {@link #append}, but also returns false if the value would be read back in a different
-   * form.
-   */
+  /** Like {@link #append}, but also false if the value would be read back in another form. */
   public boolean appendExactly(Value value) {
     if (!append(value)) {
       return false;

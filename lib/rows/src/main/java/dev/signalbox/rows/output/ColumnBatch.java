@@ -100,10 +100,7 @@ public record ColumnBatch(int rows, List<ColumnView> columns) {
     out.putI32(start, out.size() - start - 4);
   }
 
-  /**
-   * Returns the columns in Arrow's order, in which each list column is followed by its element
-   * column.
-   */
+  /** The columns in Arrow's order: each list column is followed by its element column. */
   public List<ColumnView> flattened() {
     List<ColumnView> all = new ArrayList<>();
     for (ColumnView column : columns) {
@@ -138,10 +135,7 @@ public record ColumnBatch(int rows, List<ColumnView> columns) {
     return columns.stream().allMatch(ColumnView::fitsArrow);
   }
 
-  /**
-   * Returns a range of rows. The batch must have no list columns, and {@code from} must be a
-   * multiple of 8.
-   */
+  /** The batch must have no list columns, and {@code from} must be a multiple of 8. */
   public ColumnBatch slice(int from, int to) {
     return new ColumnBatch(
         to - from, columns.stream().map(column -> column.slice(from, to)).toList());

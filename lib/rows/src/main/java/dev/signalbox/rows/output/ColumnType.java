@@ -18,14 +18,11 @@ public record ColumnType(TypeId id, int precision, int scale, List<Field> fields
     fields = List.copyOf(fields);
   }
 
-  /** A type without parameters. */
   public static ColumnType of(TypeId id) {
     return new ColumnType(id, 0, 0, List.of());
   }
 
-  /**
-   * Returns a decimal type, which is unconstrained if the scale is not between 0 and the precision.
-   */
+  /** The type is unconstrained if the scale is not between 0 and the precision. */
   public static ColumnType decimal(int precision, int scale) {
     return (scale >= 0 && scale <= precision)
         ? new ColumnType(TypeId.DECIMAL, precision, scale, List.of())

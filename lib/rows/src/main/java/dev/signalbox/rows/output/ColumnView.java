@@ -12,10 +12,7 @@ import java.util.Objects;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A view of one column of a {@link ColumnBatch}. It does not own its buffers and is not
- * thread-safe.
- */
+/** One column of a {@link ColumnBatch}. It does not own its buffers and is not thread-safe. */
 public final class ColumnView {
   public static final ByteBuffer NO_BYTES = ByteBuffer.allocate(0);
 
@@ -32,9 +29,8 @@ public final class ColumnView {
   private final TemporalText temporal = new TemporalText();
 
   /**
-   * @param buffers the buffers in Arrow's order; the validity bitmap may be empty if no value is
-   *     NULL
-   * @param elements the elements of a list column; null for other types
+   * The buffers are in Arrow's order, and the validity bitmap may be empty if no value is NULL.
+   * Only a list column has {@code elements}.
    */
   public ColumnView(
       ColumnType type, int length, List<ByteBuffer> buffers, @Nullable ColumnView elements) {
@@ -139,16 +135,13 @@ public final class ColumnView {
     return numbers;
   }
 
-  /** Bulk-copies the Arrow offsets buffer into an array. */
   int[] offsets() {
     int[] all = new int[length + 1];
     offsets.asIntBuffer().get(all);
     return all;
   }
 
-  /**
-   * False if an Arrow reader would misread a value: an infinity, or a number with too many digits.
-   */
+  /** False if an Arrow reader would misread a value: an infinity, or one with too many digits. */
   boolean fitsArrow() {
     boolean fits = true;
     if (layout == Layout.TEMPORAL) {
@@ -165,10 +158,7 @@ public final class ColumnView {
     return fits;
   }
 
-  /**
-   * Returns a range of rows. The column must not be a list, and {@code from} must be a multiple of
-   * 8.
-   */
+  /** The column must not be a list, and {@code from} must be a multiple of 8. */
   ColumnView slice(int from, int to) {
     int count = to - from;
     List<ByteBuffer> parts = new ArrayList<>();

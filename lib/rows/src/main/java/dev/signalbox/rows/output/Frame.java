@@ -47,9 +47,7 @@ public sealed interface Frame {
       this(FrameCodec.packRows(rows));
     }
 
-    /**
-     * @param packed the rows in the encoding of {@link FrameCodec}, already validated
-     */
+    /** Wraps already validated rows in the encoding of {@link FrameCodec}. */
     Rows(byte[] packed) {
       this.packed = packed;
     }
@@ -107,23 +105,15 @@ public sealed interface Frame {
   }
 
   /**
-   * The end of a statement.
-   *
-   * @param statement the statement's number, starting at 1
+   * The end of a statement. Statements are numbered from 1.
    * @param rows the number of rows returned or changed; -1 if unknown
-   * @param durationNs how long the statement took
    * @param error the database's message; empty if the statement succeeded
    * @param sqlState the SQLSTATE of the error; empty if there is none
    */
   record StatementEnd(int statement, long rows, long durationNs, String error, String sqlState)
       implements Frame {}
 
-  /**
-   * A message that Signalbox inserts into the output, for example where a limit truncated it.
-   *
-   * @param text the human-readable message
-   * @param droppedBytes the number of bytes that were dropped at this position
-   */
+  /** A message that Signalbox inserts into the output, such as where a limit dropped bytes. */
   record Notice(String text, long droppedBytes) implements Frame {}
 
   /**

@@ -3,10 +3,7 @@ package dev.signalbox.rows.output;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteReader.MalformedException;
 
-/**
- * Validates a frame without creating its values, because a frame of one megabyte can hold a million
- * of them.
- */
+/** Validates a frame without creating its values, of which it can hold a million. */
 public final class FrameCheck {
   private static final int NESTING_MAX = 32;
 
@@ -37,8 +34,7 @@ public final class FrameCheck {
       }
       case FrameCodec.KIND_ROWS -> checkRows(in);
       case FrameCodec.KIND_ROW_PIECE -> {
-        // This is a fragment of a large row, so only its offset and length are checked. Its values
-        // can be validated only after all fragments are joined.
+        // The values can be validated only after all pieces of the row are joined.
         int at = in.count(FrameCodec.ROW_BYTES_MAX);
         int total = in.count(FrameCodec.ROW_BYTES_MAX);
         if (in.remaining() < 1 || in.remaining() > total - at) {

@@ -20,10 +20,7 @@ public final class FrameCodec {
   /** The maximum size of a frame, including its header. Writers split larger data. */
   public static final int FRAME_BYTES_MAX = 1024 * 1024;
 
-  /**
-   * The maximum size of a single row as {@link #packRows} encodes it: 64 MiB of values, plus the
-   * overhead of a row with many columns.
-   */
+  /** The limit of one packed row: 64 MiB of values, plus the overhead of many columns. */
   public static final int ROW_BYTES_MAX = 64 * 1024 * 1024 + 64 * 1024;
 
   /** The maximum number of log bytes that a writer puts into one frame. */
@@ -37,9 +34,7 @@ public final class FrameCodec {
   public static final int KIND_NOTICE = 6;
   public static final int KIND_ROW_PIECE = 7;
 
-  /**
-   * Flag in the kind byte of a {@link Frame.Log} with a timestamp. Needs cluster feature level 4.
-   */
+  /** Set in the kind of a {@link Frame.Log} with a timestamp. Needs cluster feature level 4. */
   public static final int TIMED = 0x10;
 
   /** The size of a log frame's timestamp, which is big-endian milliseconds since 1970. */
@@ -101,7 +96,6 @@ public final class FrameCodec {
     return kind == (TIMED | KIND_STDOUT) || kind == (TIMED | KIND_STDERR) ? TIME_BYTES : 0;
   }
 
-  /** Returns the kind without the {@link #TIMED} flag. */
   public static int withoutTime(int kind) {
     return timeBytes(kind) == 0 ? kind : kind - TIMED;
   }
@@ -162,11 +156,7 @@ public final class FrameCodec {
     };
   }
 
-  /**
-   * Validates an encoded body and wraps it in a rows frame.
-   *
-   * @throws MalformedException if the body is invalid
-   */
+  /** Wraps an encoded body. Throws {@link MalformedException} if it is invalid. */
   public static Frame.Rows rows(byte[] packed) {
     FrameCheck.checkRows(new ByteReader(packed));
     return new Frame.Rows(packed);
@@ -198,22 +188,14 @@ public final class FrameCodec {
     writeValues(row, out);
   }
 
-  /**
-   * Appends an encoded {@link Frame.Rows}.
-   *
-   * @param rows the rows as encoded by {@link #writeRow}
-   */
+  /** Appends a {@link Frame.Rows} of the rows that {@link #writeRow} encoded. */
   public static void writeRows(int count, ByteWriter rows, ByteWriter out) {
     int start = out.size();
     out.i32(0).u8(KIND_ROWS).varint(count).raw(rows.array(), 0, rows.size());
     out.putI32(start, out.size() - start - 4);
   }
 
-  /**
-   * Decodes rows from either the row-wise or the columnar encoding.
-   *
-   * @throws MalformedException if the bytes are invalid
-   */
+  /** Decodes row-wise or columnar rows. Throws {@link MalformedException} if they are invalid. */
   public static List<List<Value>> unpackRows(byte[] packed) {
     if (ColumnBatch.isLayoutOf(packed)) {
       ColumnBatch batch = ColumnBatch.read(packed);

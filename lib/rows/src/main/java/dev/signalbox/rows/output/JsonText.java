@@ -18,9 +18,7 @@ public final class JsonText {
 
   private final UnaryOperator<String> documents;
 
-  /**
-   * @param documents converts a value of a database's JSON type to the text to write
-   */
+  /** {@code documents} converts a value of a database's JSON type to the text to write. */
   public JsonText(UnaryOperator<String> documents) {
     this.documents = documents;
   }

@@ -28,21 +28,19 @@ public final class RowPieces<E extends Exception> {
     this.taker = taker;
   }
 
-  /** Receives the pieces in order. */
   public interface Taker<E extends Exception> {
     void take(Frame.RowPiece piece) throws E;
   }
 
   /**
-   * Encodes the row and emits its pieces in order.
-   *
-   * @param row a row of at most {@link FrameCodec#ROW_BYTES_MAX}, as measured by {@link #bytes}
+   * Emits the pieces in order. {@link #bytes} of the row must not exceed {@link
+   * FrameCodec#ROW_BYTES_MAX}.
    */
   public static <E extends Exception> void of(List<Value> row, Taker<E> taker) throws E {
     RowPieces<E> pieces = new RowPieces<>(Math.toIntExact(bytes(row)), taker);
     pieces.piece.varint(1);
     pieces.values(row);
-    pieces.give();
+    pieces.emit();
   }
 
   /** The size that {@link FrameCodec#packRows} would give this row. Scans every character. */
@@ -105,7 +103,7 @@ public final class RowPieces<E extends Exception> {
     piece.varint(values.size());
     for (Value value : values) {
       value(value);
-      giveIfLarge();
+      emitIfLarge();
     }
   }
 
@@ -119,7 +117,7 @@ public final class RowPieces<E extends Exception> {
         piece.u8(FrameCodec.TAG_BYTES).varint(bytes.value().length);
         for (int from = 0; from < bytes.value().length; from += SLICE_CHARS) {
           piece.raw(bytes.value(), from, Math.min(SLICE_CHARS, bytes.value().length - from));
-          giveIfLarge();
+          emitIfLarge();
         }
       }
       case Value.Array array -> {
@@ -136,18 +134,18 @@ public final class RowPieces<E extends Exception> {
       to += isPair(text, to - 1) ? 1 : 0;
       byte[] utf8 = text.substring(from, to).getBytes(StandardCharsets.UTF_8);
       piece.raw(utf8, 0, utf8.length);
-      giveIfLarge();
+      emitIfLarge();
       from = to;
     }
   }
 
-  private void giveIfLarge() throws E {
+  private void emitIfLarge() throws E {
     if (piece.size() >= PIECE_BYTES) {
-      give();
+      emit();
     }
   }
 
-  private void give() throws E {
+  private void emit() throws E {
     if (piece.size() > 0) {
       taker.take(new Frame.RowPiece(at, total, Arrays.copyOf(piece.array(), piece.size())));
       at += piece.size();

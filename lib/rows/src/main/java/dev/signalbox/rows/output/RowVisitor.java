@@ -9,7 +9,6 @@ import java.util.Arrays;
  * arrays that it receives, so callers must not reuse them, except with {@link #temporal}.
  */
 public interface RowVisitor {
-  /** Called before each row's first value. */
   void row();
 
   void rowEnd();
@@ -28,17 +27,13 @@ public interface RowVisitor {
   /** Receives UTF-8 text. The visitor must not modify the array. */
   void text(Kind kind, byte[] utf8, int offset, int count);
 
-  /**
-   * Receives a date or time that was formatted from a number, in ISO 8601 or as an infinity. The
-   * caller reuses the array.
-   */
+  /** Receives a date or time in ISO 8601, or an infinity. The caller reuses the array. */
   default void temporal(Kind kind, byte[] ascii, int count) {
     text(kind, Arrays.copyOf(ascii, count), 0, count);
   }
 
   void array(Value.Array value);
 
-  /** Calls the method for the value's type. */
   default void value(Value value) {
     switch (value) {
       case Value.Null _ -> nothing();

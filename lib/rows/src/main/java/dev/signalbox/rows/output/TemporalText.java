@@ -17,9 +17,7 @@ final class TemporalText {
 
   private int daySize;
 
-  /**
-   * The sentinel magnitude for infinity or 24:00:00, which databases support and Arrow does not.
-   */
+  /** The sentinel magnitude for infinity or 24:00:00, which databases have and Arrow lacks. */
   static long special(TypeId type) {
     return switch (type) {
       case DATE -> Integer.MAX_VALUE;

@@ -27,10 +27,7 @@ public sealed interface Value {
     }
   }
 
-  /**
-   * A value in text form, for types that the other variants cannot represent without loss. The kind
-   * determines the format.
-   */
+  /** A value that no other variant holds without loss, as text in the format of its kind. */
   record Text(Kind kind, String value) implements Value {
     public static Text of(String value) {
       return new Text(Kind.STRING, value);
@@ -43,10 +40,7 @@ public sealed interface Value {
     }
   }
 
-  /**
-   * The type that a {@link Text} represents. Temporal kinds use ISO 8601. The ordinals are part of
-   * the disk format.
-   */
+  /** Temporal kinds use ISO 8601. The ordinals are part of the disk format. */
   enum Kind {
     STRING,
     DECIMAL,

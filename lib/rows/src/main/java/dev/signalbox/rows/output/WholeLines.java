@@ -6,10 +6,7 @@ import java.util.List;
 
 /** Reassembles lines from an attempt's stdout frames, and selects those with a given prefix. */
 public final class WholeLines {
-  /**
-   * The line length limit; longer lines are skipped. No wanted line is lost, because the prefixed
-   * lines come from Signalbox's dbt runner, which wraps them below this length.
-   */
+  /** Longer lines are skipped. The dbt runner wraps its prefixed lines below this length. */
   private static final int LINE_BYTES_MAX = 16 * 1024;
 
   private final String prefix;

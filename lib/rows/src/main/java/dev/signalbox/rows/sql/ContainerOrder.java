@@ -30,16 +30,10 @@ public record ContainerOrder(
 
   private static final int VERSION = 1;
 
-  /**
-   * The format version that adds the statement retry policy. Requests without retries do not need
-   * it, so older SQL processes can still read those.
-   */
+  /** Requests without statement retries keep the old version, for older SQL processes. */
   private static final int VERSION_WITH_RETRY = 2;
 
-  /**
-   * The format version for copy tasks, so that an older container image fails instead of ignoring
-   * the {@link CopyOrder}.
-   */
+  /** Makes an older container image fail instead of ignoring the {@link CopyOrder}. */
   private static final int VERSION_WITH_COPY = 3;
 
   /** The version for requests with file format options, which older images must not ignore. */
@@ -52,10 +46,7 @@ public record ContainerOrder(
     connection = Bounds.copy(connection);
   }
 
-  /**
-   * Encodes and compresses the request, because a SQL program may exceed the size limit of a
-   * Kubernetes object.
-   */
+  /** Compressed, because a SQL program may exceed the size limit of a Kubernetes object. */
   public byte[] toBytes() {
     int version = version();
     ByteWriter body = new ByteWriter(sql.text().length() + 256);
@@ -79,11 +70,7 @@ public record ContainerOrder(
         : VERSION_WITH_FORMAT;
   }
 
-  /**
-   * Decodes the output of {@link #toBytes}.
-   *
-   * @throws MalformedException if the bytes are invalid or have an unsupported version
-   */
+  /** Throws {@link MalformedException} for invalid bytes or an unsupported version. */
   public static ContainerOrder fromBytes(byte[] bytes) {
     ByteReader packed = new ByteReader(bytes);
     int version = packed.u8();

@@ -51,10 +51,7 @@ public enum DatabaseFrame {
     }
   }
 
-  /**
-   * Forwards the frames before {@link #END} to the receiver. Returns the message of the end frame,
-   * or empty if the stream ends early.
-   */
+  /** Forwards the frames before {@link #END}, and returns its message; empty if it is missing. */
   public static Optional<String> read(InputStream from, Receiver to) throws IOException {
     var in = new DataInputStream(from);
     try {

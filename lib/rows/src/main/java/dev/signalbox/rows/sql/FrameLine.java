@@ -25,10 +25,7 @@ public record FrameLine(Kind kind, long offset, byte[] bytes) {
    */
   public static final String LOG_BYTES_VARIABLE = "SIGNALBOX_SQL_LOG_BYTES";
 
-  /**
-   * The file for the lines that exceed the log's limit. The SQL process exits once the reader has
-   * deleted this file.
-   */
+  /** Holds the lines beyond the log's limit. The SQL process exits once the reader deletes it. */
   public static final String SPOOL_FILE = "/tmp/signalbox-rows";
 
   private static final String PREFIX = "#signalbox ";

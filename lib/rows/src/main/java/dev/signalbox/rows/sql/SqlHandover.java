@@ -33,11 +33,7 @@ public record SqlHandover(
     return out.toByteArray();
   }
 
-  /**
-   * Decodes the output of {@link #toBytes}, without its length prefix.
-   *
-   * @throws MalformedException if the bytes are not a valid handover
-   */
+  /** Expects no length prefix. Throws {@link MalformedException} for invalid bytes. */
   public static SqlHandover fromBytes(byte[] bytes) {
     ByteReader in = new ByteReader(bytes);
     return new SqlHandover(in.string(), in.string(), in.map(), in.bool(), in.bool());

@@ -5,12 +5,7 @@ import dev.signalbox.core.codec.ByteReader.MalformedException;
 import dev.signalbox.core.codec.ByteWriter;
 import java.nio.charset.StandardCharsets;
 
-/**
- * One message in the input stream of a SQL program.
- *
- * @param kind the requested action
- * @param text the statement; empty if there is none
- */
+/** One message in a SQL program's input stream. The text is a statement, or empty. */
 public record SqlMessage(Kind kind, String text) {
   /** The maximum size of a message, excluding its four-byte big-endian length prefix. */
   public static final int BYTES_MAX = 4 * 1024 * 1024;
@@ -24,7 +19,6 @@ public record SqlMessage(Kind kind, String text) {
     CANCEL
   }
 
-  /** Creates a message that runs a statement on the program's connection. */
   public static SqlMessage statement(String text) {
     return new SqlMessage(Kind.STATEMENT, text);
   }
@@ -35,11 +29,7 @@ public record SqlMessage(Kind kind, String text) {
     return out.i32(utf8.length + 1).u8(kind.ordinal()).raw(utf8, 0, utf8.length).toByteArray();
   }
 
-  /**
-   * Decodes the output of {@link #toBytes}, without its length prefix.
-   *
-   * @throws MalformedException if the bytes are not a valid message
-   */
+  /** Expects no length prefix. Throws {@link MalformedException} for invalid bytes. */
   public static SqlMessage fromBytes(byte[] bytes) {
     ByteReader in = new ByteReader(bytes);
     Kind kind = in.oneOf(Kind.values());

@@ -28,10 +28,7 @@ public record SqlOrder(
     String programFile) {
   private static final int VERSION = 3;
 
-  /**
-   * The format version that adds the statement retry policy. Requests without retries do not need
-   * it, so older SQL processes can still read those.
-   */
+  /** Requests without statement retries keep the old version, for older SQL processes. */
   private static final int VERSION_WITH_RETRY = 4;
 
   private static final int VERSION_WITH_FILE = 5;
@@ -40,7 +37,6 @@ public record SqlOrder(
     params = Bounds.copy(params);
   }
 
-  /** Creates a request with inline statements instead of a program file. */
   public SqlOrder(
       Action.Sql sql,
       Map<String, String> params,
@@ -85,11 +81,7 @@ public record SqlOrder(
     return out.toByteArray();
   }
 
-  /**
-   * Decodes the output of {@link #toBytes}.
-   *
-   * @throws MalformedException if the bytes are invalid or have an unsupported version
-   */
+  /** Throws {@link MalformedException} for invalid bytes or an unsupported version. */
   public static SqlOrder fromBytes(byte[] bytes) {
     ByteReader in = new ByteReader(bytes);
     int version = in.u8();

@@ -31,10 +31,7 @@ public record TableSample(
     notes = List.copyOf(notes);
   }
 
-  /**
-   * Whether another row fits. Half of the byte limit is reserved for the column headers and the
-   * last row.
-   */
+  /** Half of the byte limit is reserved for the column headers and the last row. */
   public static boolean hasRoom(int rows, int bytes) {
     return rows < ROWS_MAX && bytes < BYTES_MAX / 2;
   }

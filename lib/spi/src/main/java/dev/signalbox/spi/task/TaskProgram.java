@@ -59,7 +59,6 @@ public final class TaskProgram {
             () -> new IOException(name + " is not set; only a worker starts this program"));
   }
 
-  /** Checks the settings, and runs the attempt. */
   public static void run(String name, TaskContext context)
       throws IOException, InterruptedException {
     TaskType type =

@@ -33,7 +33,6 @@ public final class Checks {
     return of(Check.Status.FAILED, name, summary, advice);
   }
 
-  /** Creates the result of a check that could not be performed. */
   public static Check unknown(String name, String summary, String advice) {
     return of(Check.Status.UNKNOWN, name, summary, advice);
   }

@@ -18,10 +18,7 @@ public record ClockOffset(long aheadMs, long errorMs) {
   public static final ClockOffset NONE = new ClockOffset(0, 0);
   private static final long WARNING_MS = 1_000;
 
-  /**
-   * The clock offset at which the check fails instead of warning. Single sign-on tolerates no more,
-   * and a schedule that runs every minute would be off by a whole period.
-   */
+  /** Single sign-on tolerates no more, and a schedule for every minute would be a period off. */
   private static final long FAILURE_MS = 60_000;
 
   private static final int SAMPLES = 3;
@@ -68,10 +65,7 @@ public record ClockOffset(long aheadMs, long errorMs) {
     return Math.abs(aheadMs) + errorMs;
   }
 
-  /**
-   * Compares each server's clock with the median, so that the outlier is reported even if it took
-   * the measurements.
-   */
+  /** Compares with the median, so the outlier is reported even if it took the measurements. */
   public static List<Check> judge(SortedMap<String, ClockOffset> servers) {
     if (servers.size() < 2) {
       return List.of();

@@ -35,15 +35,10 @@ public final class Probes {
     return Duration.ofNanos(endNs - System.nanoTime()).minus(GRACE);
   }
 
-  /**
-   * Starts a probe.
-   *
-   * @param advice shown to the user if the probe times out
-   */
+  /** Starts a probe. The advice is shown to the user if it times out. */
   public void start(String name, String advice, Callable<List<Check>> probe) {
     FutureTask<List<Check>> task = new FutureTask<>(probe);
-    // Uses a platform thread, because a probe may hang on a failed disk, and a virtual thread would
-    // then block its shared carrier thread.
+    // A virtual thread that hangs on a failed disk would block its shared carrier thread.
     Thread.ofPlatform().daemon().name("signalbox-doctor-" + name).start(task);
     running.add(new Running(name, advice, task));
   }
