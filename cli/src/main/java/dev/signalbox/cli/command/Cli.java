@@ -50,7 +50,7 @@ public final class Cli {
                               "cannot write standard output: " + why),
                           e))
               .orElse(ExitCode.OUTPUT_CLOSED);
-      case CliException told -> fail(context, told.exitCode(), told.line(), e);
+      case CliException known -> fail(context, known.exitCode(), known.line(), e);
       case ParameterException usage -> fail(context, ExitCode.USAGE, usageProblem(usage), e);
       default ->
           fail(

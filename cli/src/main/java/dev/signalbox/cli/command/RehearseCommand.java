@@ -57,8 +57,7 @@ final class RehearseCommand implements Callable<Integer> {
     // Load the classes that start a local server, so that they enter the AOT cache. With "true" as
     // the launcher program, no real server starts.
     new LauncherStarter("true", context.environment()).start(Path.of(dataDir, "rehearsed"));
-    // Use a separate configuration directory, so that the commands neither use nor change the
-    // user's saved logins.
+    // A separate configuration directory leaves the user's saved logins unused and unchanged.
     var own =
         new ProcessContext(
             Map.of("XDG_CONFIG_HOME", Path.of(dataDir, "config").toString()),

@@ -70,11 +70,7 @@ public record Credentials(
     }
   }
 
-  /**
-   * Validates a token as a user has saved or pasted it.
-   *
-   * @param source where it is from, for the error
-   */
+  /** Validates a saved or pasted token. The error names its {@code source}. */
   public static String checkToken(String text, String source) {
     return Credential.parse(text.replace("\uFEFF", "").strip())
         .map(Credential::text)
@@ -154,8 +150,7 @@ public record Credentials(
       trust().checkServerTrusted(chain, authType, engine);
     } catch (CertificateException e) {
       if (e.getCause() == null) {
-        // An exception without a cause is a host name mismatch, for which the JDK's message is
-        // clear.
+        // This is a host name mismatch, for which the JDK's message is clear.
         throw new CertificateException(
             e.getMessage()
                 + "; use a name that the certificate has"

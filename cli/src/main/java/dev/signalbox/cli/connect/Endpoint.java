@@ -18,10 +18,7 @@ public interface Endpoint {
     return 1;
   }
 
-  /**
-   * Whether the responding server, identified by its data directory, is the intended one. If not,
-   * the address is looked up again.
-   */
+  /** Whether this is the intended server's data directory. If not, the lookup is repeated. */
   boolean accepts(String dataDir);
 
   /** Whether a new connection must be probed before use, which costs an extra call. */

@@ -36,8 +36,7 @@ public final class Failures {
             || closed
             || status.getCode() == Status.Code.UNAVAILABLE
             || status.getCode() == Status.Code.DEADLINE_EXCEEDED;
-    // An error with a Signalbox code is a real response, unless it reports temporary
-    // unavailability.
+    // An error with a Signalbox code is a response, unless it reports temporary unavailability.
     return noAnswer
         && (!ErrorCode.isCoded(description)
             || ErrorCode.SERVER_UNAVAILABLE.isCodeOf(description)

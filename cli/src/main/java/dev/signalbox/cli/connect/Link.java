@@ -28,10 +28,7 @@ public final class Link implements AutoCloseable {
   private static final Duration CALL_TIME = Duration.ofSeconds(30);
   private static final Duration CHECK_TIME = Duration.ofSeconds(4);
 
-  /**
-   * The minimum time between searches for a server that has a leader. Without it, every call would
-   * search while there is none.
-   */
+  /** Without a leader, this pause keeps every call from searching for a server that has one. */
   private static final Duration SEARCH_PAUSE = Duration.ofSeconds(10);
 
   private static final long BACKOFF_FIRST_MS = 50;
@@ -211,9 +208,7 @@ public final class Link implements AutoCloseable {
     return first;
   }
 
-  /**
-   * Drops the channel, so that the next call reconnects to another server or to the load balancer.
-   */
+  /** Drops the channel, so that the next call reconnects, possibly to another server. */
   private synchronized void leave(ManagedChannel used) {
     if (used.equals(channel) && nanoTime.getAsLong() - nextSearchNs >= 0) {
       used.shutdown();
@@ -239,14 +234,10 @@ public final class Link implements AutoCloseable {
     }
   }
 
-  /**
-   * Verifies that the channel reaches the intended server, and returns whether that server's
-   * responses are stale.
-   */
+  /** Verifies the server's identity, and returns whether its responses are stale. */
   private boolean check(ManagedChannel fresh) {
     StaleNotice header = new StaleNotice(notice -> {});
-    // With several servers, use a short timeout to fail over quickly. With only one, wait longer,
-    // because it may just be busy.
+    // With several servers, fail over quickly. A single one may just be busy.
     Duration timeout = endpoint.servers() > 1 ? CHECK_TIME : CALL_TIME;
     String dataDir = "";
     try {
@@ -257,8 +248,7 @@ public final class Link implements AutoCloseable {
               .getServerInfo(GetServerInfoRequest.getDefaultInstance())
               .getDataDir();
     } catch (StatusRuntimeException e) {
-      // The "backup" and "metrics" roles are denied this call, but a denial proves the server is
-      // up.
+      // The "backup" and "metrics" roles are denied this call, which proves the server is up.
       if (!ErrorCode.FORBIDDEN.isCodeOf(String.valueOf(e.getStatus().getDescription()))) {
         throw e;
       }

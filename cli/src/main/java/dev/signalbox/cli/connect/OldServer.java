@@ -88,8 +88,11 @@ public final class OldServer implements ClientInterceptor {
     used.put("--backfill", !list.getBackfill().isEmpty());
     used.put("--started-by", !list.getStartedBy().isEmpty());
     used.put("--late", list.getLate());
-    used.values().removeAll(List.of(false));
-    return List.copyOf(used.keySet());
+    return inUse(used);
+  }
+
+  private static List<String> inUse(Map<String, Boolean> features) {
+    return features.entrySet().stream().filter(Map.Entry::getValue).map(Map.Entry::getKey).toList();
   }
 
   private static boolean hasVariableSource(JobDocument document) {
@@ -135,8 +138,7 @@ public final class OldServer implements ClientInterceptor {
       used.put("--only", backfill.getOnlyCount() > 0);
       used.put("--param", backfill.getParamsCount() > 0);
     }
-    used.values().removeAll(List.of(false));
-    return List.copyOf(used.keySet());
+    return inUse(used);
   }
 
   private static List<String> sinceLevel5(Object request) {
@@ -154,8 +156,7 @@ public final class OldServer implements ClientInterceptor {
     } else if (request instanceof SetValueRequest set) {
       used.put("--from", !set.getFrom().isEmpty());
     }
-    used.values().removeAll(List.of(false));
-    return List.copyOf(used.keySet());
+    return inUse(used);
   }
 
   private static int supportedLevel(Channel channel) {
@@ -165,9 +166,7 @@ public final class OldServer implements ClientInterceptor {
         .getSupportedLevel();
   }
 
-  /**
-   * Probes for the RunStatistics service, which was added in the same release as the run filters.
-   */
+  /** Probes for the RunStatistics service, which came in the same release as the filters. */
   private static boolean lacksRunFilters(Channel channel) {
     return isUnimplemented(
         () ->
@@ -189,8 +188,7 @@ public final class OldServer implements ClientInterceptor {
     } else if (request instanceof ListRequest list) {
       used.put("namespaces", !list.getNamespace().isEmpty());
     }
-    used.values().removeAll(List.of(false));
-    return List.copyOf(used.keySet());
+    return inUse(used);
   }
 
   /** The first two releases report the same version, but only the first lacks the Why call. */
@@ -228,10 +226,7 @@ public final class OldServer implements ClientInterceptor {
     }
   }
 
-  /**
-   * Returns a "server too old" error if the server rejected a job file key that this client
-   * accepts. Otherwise returns the rejection unchanged.
-   */
+  /** Reports "server too old" if the server rejected a job key that this client accepts. */
   public static CliException explainValidJob(CliException rejection, String server) {
     String line = rejection.line();
     boolean unknownKey =

@@ -1,5 +1,6 @@
 package dev.signalbox.cli.connect;
 
+import java.util.stream.Stream;
 import dev.signalbox.cli.terminal.CliException;
 import dev.signalbox.core.error.ErrorCode;
 import java.net.InetAddress;
@@ -9,10 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * The addresses of a cluster's servers. Each is used until it stops responding, in round-robin
- * order.
- */
+/** The addresses of a cluster's servers. Each is used in turn until it stops responding. */
 public final class RemoteEndpoint implements Endpoint {
   private record Server(String host, int port) {}
 
@@ -29,10 +27,7 @@ public final class RemoteEndpoint implements Endpoint {
 
   /** Reads {@code HOST:PORT} or {@code [IPV6]:PORT}, or several with commas between them. */
   public static RemoteEndpoint parse(String text) {
-    List<Server> servers = new ArrayList<>();
-    for (String part : text.split(",", -1)) {
-      servers.add(server(part.strip()));
-    }
+    List<Server> servers = Stream.of(text.split(",", -1)).map(part -> server(part.strip())).toList();
     return new RemoteEndpoint(text.replace(" ", ""), servers, Credentials.NONE);
   }
 
@@ -99,10 +94,7 @@ public final class RemoteEndpoint implements Endpoint {
     return true;
   }
 
-  /**
-   * Requires a probe of each new connection if there are several servers. Otherwise a server that
-   * accepts connections but never responds would prevent failover.
-   */
+  /** Otherwise a server that accepts connections but never responds would prevent failover. */
   @Override
   public boolean mustBeChecked() {
     return servers.size() > 1;

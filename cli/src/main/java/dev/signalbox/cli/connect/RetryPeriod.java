@@ -2,12 +2,7 @@ package dev.signalbox.cli.connect;
 
 import java.time.Duration;
 
-/**
- * How long a call is retried while the server is unreachable.
- *
- * @param beforeFirst applies until the link's first response
- * @param after applies once the server has responded
- */
+/** How long an unreachable server is retried, before and after the link's first response. */
 public record RetryPeriod(Duration beforeFirst, Duration after) {
   public static final RetryPeriod NONE = new RetryPeriod(Duration.ZERO, Duration.ZERO);
 

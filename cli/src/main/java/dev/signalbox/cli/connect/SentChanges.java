@@ -28,10 +28,7 @@ final class SentChanges implements ClientInterceptor {
     return next.newCall(method, options);
   }
 
-  /**
-   * Whether the latest RPC is safe to resend. Call this only after a failure, because it loads the
-   * API's descriptors.
-   */
+  /** Call this only after a failure, because it loads the API's descriptors. */
   boolean mayRepeat() {
     MethodDescriptor<?, ?> method = latest;
     return method == null

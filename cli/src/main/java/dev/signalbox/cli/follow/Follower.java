@@ -32,10 +32,7 @@ public final class Follower {
   private volatile String token;
   private volatile Duration wait = WAIT;
 
-  /**
-   * Whether the next fetch is the first. It may resume in the middle of a SQL result, so it can ask
-   * the server to repeat the column headers.
-   */
+  /** The first fetch may resume within a SQL result, so it can ask for its header again. */
   private boolean first = true;
 
   /** Set when the last page has been shown. */
@@ -54,7 +51,6 @@ public final class Follower {
     return token;
   }
 
-  /** Follows the run until it ends, and returns its final status. */
   public JobStatus follow() {
     while (true) {
       FetchResponse page = fetch();

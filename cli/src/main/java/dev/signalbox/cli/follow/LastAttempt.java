@@ -22,20 +22,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class LastAttempt extends ResultFilter {
 
-  /**
-   * The attempt limit for a task that may run again after a success. Its rows are buffered until
-   * the task ends.
-   */
+  /** The attempt limit of a task that may rerun after a success, and so is always buffered. */
   static final int MAY_REPEAT = Integer.MAX_VALUE;
 
   private final Map<String, Integer> attemptsMax;
   private final Map<String, Held> held = new HashMap<>();
 
-  /**
-   * Creates the filter.
-   *
-   * @param attemptsMax the maximum number of attempts, by task
-   */
+  /** {@code attemptsMax} is keyed by task name. */
   LastAttempt(Results results, Map<String, Integer> attemptsMax) {
     super(results);
     this.attemptsMax = attemptsMax;
@@ -89,10 +82,7 @@ final class LastAttempt extends ResultFilter {
     release(task);
   }
 
-  /**
-   * Returns the task's attempt limit. Tasks that a loop or nested job adds later are unknown, so
-   * they are assumed to repeat.
-   */
+  /** Tasks that a loop or nested job adds later are unknown, so they are assumed to repeat. */
   private int attemptsMax(String task) {
     return attemptsMax.getOrDefault(task, attemptsMax.isEmpty() ? 1 : MAY_REPEAT);
   }

@@ -27,11 +27,7 @@ final class LogLines {
   private final Map<Source, ByteArrayOutputStream> held = new LinkedHashMap<>();
   private int prefixWidth;
 
-  /**
-   * Creates a writer.
-   *
-   * @param allToErr whether all lines go to stderr, to keep stdout free for other output
-   */
+  /** With {@code allToErr}, all lines go to stderr, to keep stdout free for other output. */
   LogLines(Screen screen, boolean prefixed, int prefixWidth, boolean allToErr) {
     this.screen = screen;
     this.prefixed = prefixed;
@@ -43,10 +39,7 @@ final class LogLines {
     write(task, attempt, line, "");
   }
 
-  /**
-   * Writes a line or a part of one. A non-empty {@code time} prefixes the line that this part
-   * completes.
-   */
+  /** Writes a line or a part of one. {@code time} prefixes the line that it completes. */
   void write(String task, int attempt, LogLine line, String time) {
     byte[] bytes =
         line.getRaw().isEmpty()

@@ -77,11 +77,7 @@ public final class LogSelection {
     this.lines = new LogLines(screen, tasks().size() > 1, width, false);
   }
 
-  /**
-   * Prints the logs, and returns false if any are lost or damaged.
-   *
-   * @param refresh fetches the run's current state
-   */
+  /** Returns false if any logs are lost or damaged. {@code refresh} fetches the run again. */
   public boolean print(Supplier<Run> refresh) {
     if (tasks().isEmpty()) {
       // No task matches. Call the server anyway, because its error suggests a similar name.
@@ -112,10 +108,7 @@ public final class LogSelection {
     return !chunks.incomplete();
   }
 
-  /**
-   * Waits for new lines. Long-polls only for a single task, because otherwise another task may
-   * start at any moment.
-   */
+  /** Long-polls only for a single task, because otherwise another may start at any moment. */
   private void await() {
     if (tasks().size() == 1 && open.size() == 1) {
       printNew(open.keySet().iterator().next(), WAIT_SECONDS);
@@ -141,10 +134,7 @@ public final class LogSelection {
         .orElse(Long.MAX_VALUE);
   }
 
-  /**
-   * Derives the selected attempts from the highest number, because a large run lists only each
-   * task's latest attempts.
-   */
+  /** Counts up to the highest number, because a large run lists only the latest attempts. */
   private List<Source> attempts(Task task) {
     int wanted = options.filter().getAttempt();
     int latest = task.getAttemptsList().stream().mapToInt(Attempt::getNumber).max().orElse(0);
@@ -181,10 +171,7 @@ public final class LogSelection {
     return !window.getAtEnd();
   }
 
-  /**
-   * Returns the new notices and the unterminated lines at the log's end. With --follow, those lines
-   * are omitted until they are complete.
-   */
+  /** Returns the new notices and, without --follow, the unterminated lines at the log's end. */
   private List<Line> pending(Source source, LogWindow window) {
     return window.getPendingList().stream()
         .filter(line -> line.getNotice() ? unreachable.add(source) : !options.follow())

@@ -1,5 +1,6 @@
 package dev.signalbox.cli.follow;
 
+import java.util.Comparator;
 import dev.signalbox.cli.follow.RunProgress.TaskLine;
 import dev.signalbox.cli.terminal.SafeText;
 import dev.signalbox.cli.terminal.Style;
@@ -22,13 +23,7 @@ final class ProgressFrame {
     this.style = style;
   }
 
-  /**
-   * Renders one frame.
-   *
-   * @param columns the terminal's width
-   * @param linesMax the frame's maximum height
-   * @param beat increases by one with each redraw
-   */
+  /** Renders one frame. {@code beat} increases by one with each redraw. */
   List<SafeText> lines(RunProgress progress, Instant now, int columns, int linesMax, int beat) {
     List<TaskLine> tasks = progress.tasks();
     List<SafeText> lines = new ArrayList<>();
@@ -55,15 +50,7 @@ final class ProgressFrame {
     if (tasks.size() <= max) {
       return tasks;
     }
-    List<TaskLine> chosen = new ArrayList<>();
-    for (int rank = 0; rank < 4; rank++) {
-      for (TaskLine task : tasks) {
-        if (rank(task) == rank && chosen.size() < max) {
-          chosen.add(task);
-        }
-      }
-    }
-    return chosen;
+    return tasks.stream().sorted(Comparator.comparingInt(ProgressFrame::rank)).limit(Math.max(0, max)).toList();
   }
 
   private static int rank(TaskLine task) {

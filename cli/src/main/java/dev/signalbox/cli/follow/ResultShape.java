@@ -42,10 +42,7 @@ public record ResultShape(
     this(format, limit, ArrowStream.Typing.STATIC, Map.of(), pictures);
   }
 
-  /**
-   * Returns a copy that records whether the data source enforces column types. An empty name means
-   * the default data source.
-   */
+  /** Returns a copy with the data source's column typing. Empty means the default source. */
   public ResultShape of(String datasource) {
     boolean known = !Datasource.isUrl(datasource) || STATIC.contains(Datasource.kind(datasource));
     ArrowStream.Typing its = known ? ArrowStream.Typing.STATIC : ArrowStream.Typing.DYNAMIC;
@@ -65,10 +62,7 @@ public record ResultShape(
     return new ResultShape(format, limit, of(datasource).typing(), attempts, pictures);
   }
 
-  /**
-   * Creates the result printer. Tables show every attempt's results, and machine-readable formats
-   * only the last attempt's.
-   */
+  /** Tables show every attempt's results, and machine-readable formats only the last one's. */
   Results results(Screen screen, boolean prefixed) {
     return results(screen, prefixed, format.isMachineReadable());
   }

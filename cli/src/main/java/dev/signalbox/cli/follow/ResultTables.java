@@ -1,5 +1,6 @@
 package dev.signalbox.cli.follow;
 
+import java.util.Objects;
 import dev.signalbox.api.v1.Column;
 import dev.signalbox.api.v1.Response;
 import dev.signalbox.cli.rows.Rows;
@@ -47,11 +48,7 @@ final class ResultTables implements Results {
   private final StatementEnds ends;
   private final Map<Source, Pending> pending = new LinkedHashMap<>();
 
-  /**
-   * Creates a printer.
-   *
-   * @param limit the maximum rows shown per result
-   */
+  /** {@code limit} is the maximum number of rows shown per result. */
   ResultTables(Screen screen, boolean prefixed, long limit, StatementEnds ends) {
     this.screen = screen;
     this.prefixed = prefixed;
@@ -105,16 +102,9 @@ final class ResultTables implements Results {
   @Override
   public void flush() {
     for (Source source : List.copyOf(pending.keySet())) {
-      flush(source);
+      show(source, Objects.requireNonNull(pending.remove(source)), ", not finished");
     }
     ends.flush();
-  }
-
-  private void flush(Source source) {
-    Pending result = pending.remove(source);
-    if (result != null) {
-      show(source, result, ", not finished");
-    }
   }
 
   private void show(Source source, Pending result, String note) {

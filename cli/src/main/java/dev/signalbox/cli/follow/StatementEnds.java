@@ -24,12 +24,7 @@ final class StatementEnds {
   /** The successful statements that have not been reported yet, by task. */
   private final Map<String, Done> done = new LinkedHashMap<>();
 
-  /**
-   * A summary of consecutive successful statements.
-   *
-   * @param last the last statement's number
-   * @param rows how many rows they changed
-   */
+  /** Consecutive successful statements, with the last one's number and the rows changed. */
   private record Done(int count, int last, long rows, Duration took) {
     private Done and(Done next) {
       return new Done(count + next.count, next.last, rows + next.rows, took.plus(next.took));
@@ -50,11 +45,7 @@ final class StatementEnds {
     this.prefixed = prefixed;
   }
 
-  /**
-   * Reports the end of a statement.
-   *
-   * @param shown whether its result was shown, in which case a success needs no line
-   */
+  /** Reports a statement's end. A success whose result was {@code shown} needs no line. */
   void show(Response response, boolean shown) {
     StatementEnd end = response.getStatementEnd();
     if (!end.getError().isEmpty()) {
@@ -71,7 +62,6 @@ final class StatementEnds {
     }
   }
 
-  /** The summary lines that have not been printed yet. */
   List<String> pendingLines() {
     return done.entrySet().stream()
         .map(each -> label(each.getKey(), each.getValue().text()))

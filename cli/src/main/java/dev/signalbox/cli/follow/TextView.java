@@ -37,13 +37,7 @@ public final class TextView implements FollowView {
   /** The message of the latest attempt whose status was printed. */
   private String reason = "";
 
-  /**
-   * A view of one run.
-   *
-   * @param title what to call the run, e.g. {@code r42 weather}
-   * @param tasks the names of its tasks, in order
-   * @param shape how results are shown
-   */
+  /** Takes a title such as {@code r42 weather}, and the task names in order. */
   public TextView(Screen screen, Clock clock, String title, List<String> tasks, ResultShape shape) {
     this.screen = screen;
     this.clock = clock;
@@ -199,8 +193,7 @@ public final class TextView implements FollowView {
       var size = screen.terminal().size();
       List<SafeText> last =
           frame.lines(progress, clock.instant(), size.columns(), size.lines() - 2, beat);
-      // Omit the display's last line, which shows the run's overall status, because the command
-      // prints a summary next.
+      // Omit the last line, the run's status, because the command prints a summary next.
       screen.frame(last.subList(0, last.size() - 1));
     }
     screen.release();

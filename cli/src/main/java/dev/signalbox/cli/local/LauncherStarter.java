@@ -26,11 +26,7 @@ public final class LauncherStarter implements ServerStarter {
   private final String launcher;
   private final Map<String, String> environment;
 
-  /**
-   * Creates a starter.
-   *
-   * @param launcher the absolute path of bin/signalbox, or empty
-   */
+  /** {@code launcher} is the absolute path of bin/signalbox, or empty. */
   public LauncherStarter(String launcher, Map<String, String> environment) {
     this.launcher = launcher;
     this.environment = Map.copyOf(environment);
@@ -41,10 +37,7 @@ public final class LauncherStarter implements ServerStarter {
     return dataDir.resolve("log").resolve("server.log");
   }
 
-  /**
-   * Fails unless this machine runs Linux, which servers require. Call this before creating a
-   * server's files. The launcher script has the same check.
-   */
+  /** Call this before creating a server's files. The launcher script has the same check. */
   public static void requireLinux() {
     if (!"Linux".equals(System.getProperty("os.name"))) {
       throw new CliException(

@@ -32,11 +32,7 @@ public final class LocalServer implements Endpoint {
   private final ServerStarter starter;
   private final Consumer<String> notices;
 
-  /**
-   * Creates the endpoint for a data directory.
-   *
-   * @param notices receives a message if the server is slow to start
-   */
+  /** {@code notices} receives a message if the server is slow to start. */
   public LocalServer(Path dataDir, ServerStarter starter, Consumer<String> notices) {
     this.dataDir = dataDir;
     this.starter = starter;
@@ -63,10 +59,7 @@ public final class LocalServer implements Endpoint {
     return true;
   }
 
-  /**
-   * How long the local server may be unreachable before the user is notified. It is long enough to
-   * silently restart a server that exited because it was idle.
-   */
+  /** Long enough to silently restart a server that exited because it was idle. */
   @Override
   public Duration quietTime() {
     return NOTICE_AFTER;
@@ -88,39 +81,36 @@ public final class LocalServer implements Endpoint {
               .formatted(dataDir));
     }
     long startedAt = System.nanoTime();
-    StartedServer node = starter.start(dataDir);
+    StartedServer server = starter.start(dataDir);
     int starts = 1;
-    boolean told = false;
+    boolean notified = false;
     while (true) {
       Optional<InetSocketAddress> alive = AddressFile.alive(dataDir);
       if (alive.isPresent()) {
         return alive.get();
       }
-      if (!node.isAlive() && !ownerLives()) {
+      if (!server.isAlive() && !ownerLives()) {
         // The new server has exited. It may have lost the data directory's lock to another server
         // that is also gone now, so try a few times before reporting that it cannot start.
         if (starts == STARTS_MAX) {
-          throw ended(node);
+          throw ended(server);
         }
         starts++;
-        node = starter.start(dataDir);
+        server = starter.start(dataDir);
       }
       long waited = System.nanoTime() - startedAt;
       if (waited > READY_TIME.toNanos()) {
         throw notReady();
       }
-      if (!told && waited > NOTICE_AFTER.toNanos()) {
-        told = true;
+      if (!notified && waited > NOTICE_AFTER.toNanos()) {
+        notified = true;
         notices.accept("waiting for the local server in " + dataDir + " to be ready");
       }
       Pause.millis(POLL_MS);
     }
   }
 
-  /**
-   * Whether the server process that last locked the data directory is still alive. If it accepts no
-   * connections, it is starting or stopping.
-   */
+  /** Whether the process that last locked the directory lives, even if starting or stopping. */
   private boolean ownerLives() {
     return owner(dataDir).map(ProcessHandle::isAlive).orElse(false)
         && AddressFile.mayBeHeld(dataDir);
@@ -149,8 +139,8 @@ public final class LocalServer implements Endpoint {
             .formatted(dataDir, READY_TIME.toSeconds(), starter.log(dataDir)));
   }
 
-  private CliException ended(StartedServer node) {
-    String last = node.lastLogLine();
+  private CliException ended(StartedServer server) {
+    String last = server.lastLogLine();
     String what =
         ErrorCode.LOCAL_SERVER_EXITED.message(
             "the local server in " + dataDir + " exited during start-up");

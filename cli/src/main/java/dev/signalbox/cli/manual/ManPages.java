@@ -156,9 +156,7 @@ public final class ManPages {
     }
   }
 
-  /**
-   * Escapes characters that groff would print in typographic forms, which a shell does not accept.
-   */
+  /** Escapes what groff would print in typographic forms, which a shell does not accept. */
   private static String escape(String text) {
     return text.codePoints()
         .mapToObj(

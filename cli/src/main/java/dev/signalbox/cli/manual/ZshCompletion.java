@@ -75,8 +75,7 @@ public final class ZshCompletion {
         .findFirst()
         .ifPresent(each -> all.add("*" + value(each)));
     if (all.stream().noneMatch(each -> each.startsWith("*:"))) {
-      // Add a catch-all for positional arguments. Without one, zsh completes no option after an
-      // argument such as a run id.
+      // Without a catch-all, zsh completes no option after an argument such as a run id.
       all.add("*: :()");
     }
     return all;

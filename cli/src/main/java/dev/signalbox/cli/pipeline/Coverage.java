@@ -47,7 +47,6 @@ public final class Coverage {
     }
   }
 
-  /** Returns a summary line for each job. */
   public List<String> lines() {
     return jobs.values().stream().map(this::line).toList();
   }

@@ -37,10 +37,7 @@ final class IdleJobs {
     return new JobDefinition(job.spec(), 0, idle, job.alerts(), job.text(), job.directory());
   }
 
-  /**
-   * Removes the job's event trigger, because a test with real tasks sends events to stubs instead
-   * of running other jobs.
-   */
+  /** Removes the event trigger: a test with real tasks sends events to stubs, not to jobs. */
   static JobDefinition withoutEvent(JobDefinition job) {
     return new JobDefinition(
         job.spec(),

@@ -69,14 +69,14 @@ public final class JobTesting {
       JobTest test,
       Coverage coverage,
       Map<String, String> environment,
-      Function<ServerPlan, JobTestServer> nodes) {
+      Function<ServerPlan, JobTestServer> servers) {
     jobs.forEach(job -> coverage.add(job.spec()));
     JobTesting testing = new JobTesting(jobs, test, coverage, environment);
     try {
       if (test.job().isEmpty()) {
         testing.schedules();
       } else {
-        testing.run(nodes);
+        testing.run(servers);
       }
     } catch (IllegalArgumentException e) {
       testing.rejected(e);
@@ -105,10 +105,7 @@ public final class JobTesting {
     return Optional.of(jobs.get(names.indexOf(name)));
   }
 
-  /**
-   * Returns the variables that the jobs use, by full name. A variable that the test does not set
-   * has its name as its value.
-   */
+  /** The jobs' variables by full name. One that the test does not set has its name as value. */
   private Map<String, String> variables() {
     Map<String, String> variables = new TreeMap<>();
     Set<String> named = new TreeSet<>();
@@ -138,13 +135,13 @@ public final class JobTesting {
   }
 
   private void alerts(TestCluster cluster, String channel, Map<String, String> expected) {
-    Optional<Map<String, String>> told = cluster.alerts(channel);
-    if (told.isEmpty()) {
+    Optional<Map<String, String>> counts = cluster.alerts(channel);
+    if (counts.isEmpty()) {
       differences.add("no job uses the channel " + Quoting.quote(channel) + " in its alerts");
       return;
     }
-    expected.keySet().forEach(event -> require("unknown event ", event, told.get().keySet()));
-    told.get()
+    expected.keySet().forEach(event -> require("unknown event ", event, counts.get().keySet()));
+    counts.get()
         .forEach(
             (event, count) ->
                 compare(event + " alerts to " + channel, expected.getOrDefault(event, "0"), count));
@@ -166,7 +163,7 @@ public final class JobTesting {
 
   // ---- one run -------------------------------------------------------------------------------
 
-  private void run(Function<ServerPlan, JobTestServer> nodes) {
+  private void run(Function<ServerPlan, JobTestServer> servers) {
     Optional<JobDefinition> job = job(test.job());
     if (job.isEmpty()) {
       return;
@@ -180,7 +177,7 @@ public final class JobTesting {
       return;
     }
     if (test.real()) {
-      real(nodes, submission);
+      real(servers, submission);
     } else {
       scripted(submission);
     }
@@ -190,7 +187,7 @@ public final class JobTesting {
     return test.kind().equals("dataset");
   }
 
-  private void real(Function<ServerPlan, JobTestServer> nodes, Submission submission) {
+  private void real(Function<ServerPlan, JobTestServer> servers, Submission submission) {
     List<JobSpec> specs = jobs.stream().map(JobDefinition::spec).toList();
     RealTasks tasks = new RealTasks(specs, submission.spec(), test.given());
     differences.addAll(tasks.problems());
@@ -207,44 +204,44 @@ public final class JobTesting {
             new Stubs(test.given()),
             TestCluster.labels(jobs),
             TestCluster.resources(jobs));
-    try (JobTestServer node = nodes.apply(plan)) {
-      node.prepare(idleJobs(submission.params().containsKey("tick")), values);
-      runOn(node, submission);
+    try (JobTestServer server = servers.apply(plan)) {
+      server.prepare(idleJobs(submission.params().containsKey("tick")), values);
+      runOn(server, submission);
     }
   }
 
-  private void runOn(JobTestServer node, Submission submission) {
+  private void runOn(JobTestServer server, Submission submission) {
     test.setup()
         .seeds()
         .forEach(
             (datasource, seed) -> {
               if (!seed.isBlank()) {
-                node.sql(datasource, seed);
+                server.sql(datasource, seed);
               }
             });
     String job = fullName(test.job());
-    test.taskState().forEach((task, values) -> node.setState(job, task, values));
+    test.taskState().forEach((task, values) -> server.setState(job, task, values));
     ObservedRun run =
-        node.run(
+        server.run(
             submission.params(), datasets.given().values().stream().flatMap(List::stream).toList());
-    node.produced().forEach(datasets::produced);
+    server.produced().forEach(datasets::produced);
     test.given().keySet().forEach(task -> requireItem(run, task));
     coverage.add(job, run);
     check(run.withLoops(submission.spec()));
-    taskState(node.taskState(job));
+    taskState(server.taskState(job));
     checkDatasets();
     test.expected()
         .sql()
         .forEach(
             query -> {
               try {
-                compareText(query.text(), query.rows(), node.sql(query.datasource(), query.text()));
+                compareText(query.text(), query.rows(), server.sql(query.datasource(), query.text()));
               } catch (IllegalArgumentException e) {
                 rejected(e);
               }
             });
     if (!differences.isEmpty()) {
-      node.failureLog().lines().forEach(differences::add);
+      server.failureLog().lines().forEach(differences::add);
     }
   }
 
@@ -295,10 +292,6 @@ public final class JobTesting {
     test.expected().alerts().forEach((channel, events) -> alerts(cluster, channel, events));
   }
 
-  /**
-   * Returns the jobs with their schedules disabled, so that no scheduled run disturbs the test. A
-   * job that the test submits directly also loses its dataset trigger.
-   */
   private List<JobDefinition> idleJobs(boolean scheduled) {
     return IdleJobs.of(jobs, startsByUpdates() ? "" : fullName(test.job()), scheduled);
   }
@@ -372,28 +365,25 @@ public final class JobTesting {
             compare("output " + name + " of " + task, value, was.getOrDefault(name, "not set")));
   }
 
-  private void assets(TaskFiles made) {
-    if (!made.problem().isEmpty()) {
-      differences.add(made.problem());
+  private void assets(TaskFiles rendered) {
+    if (!rendered.problem().isEmpty()) {
+      differences.add(rendered.problem());
       return;
     }
     test.expected()
         .assets()
         .forEach(
             (name, text) -> {
-              if (require("the run has no asset ", name, made.files().keySet())) {
+              if (require("the run has no asset ", name, rendered.files().keySet())) {
                 compareText(
                     "asset " + name,
                     text,
-                    new String(made.files().get(name), StandardCharsets.UTF_8));
+                    new String(rendered.files().get(name), StandardCharsets.UTF_8));
               }
             });
   }
 
-  /**
-   * Checks that the task exists. Some tasks are added during the run, so those of a nested job that
-   * never started are unknown.
-   */
+  /** Checks that the task exists, unless it belongs to a nested job that never started. */
   private void requireTask(Run run, String task) {
     boolean unknown =
         run.spec().tasks().stream()
@@ -473,13 +463,13 @@ public final class JobTesting {
   private void times(String job, List<String> expected, List<String> ticks) {
     List<Long> was = ticks.stream().map(JobTesting::time).toList();
     List<Long> wanted = expected.stream().map(JobTesting::time).toList();
-    told(job + " did not run at ", wanted.stream().filter(time -> !was.contains(time)).toList());
-    told(
+    reportTimes(job + " did not run at ", wanted.stream().filter(time -> !was.contains(time)).toList());
+    reportTimes(
         job + " ran unexpectedly at ",
         was.stream().filter(time -> !wanted.contains(time)).toList());
   }
 
-  private void told(String what, List<Long> times) {
+  private void reportTimes(String what, List<Long> times) {
     if (!times.isEmpty()) {
       List<String> texts =
           times.stream().limit(TIMES_SHOWN).map(ms -> Instant.ofEpochMilli(ms).toString()).toList();

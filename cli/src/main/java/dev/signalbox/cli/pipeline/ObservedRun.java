@@ -36,10 +36,7 @@ public record ObservedRun(
         .withLoops(run.spec());
   }
 
-  /**
-   * Adds a state for each loop over a fixed list: the worst state of its items. Such a loop has no
-   * task of its own.
-   */
+  /** Gives each loop over a fixed list, which has no task of its own, its items' worst state. */
   ObservedRun withLoops(JobSpec job) {
     Map<String, String> states = new LinkedHashMap<>(tasks);
     TaskGroups groups = new TaskGroups(job);

@@ -67,11 +67,7 @@ final class RealTasks {
     return datasources;
   }
 
-  /**
-   * Visits the job's tasks recursively.
-   *
-   * @param outer the names of the enclosing nested jobs and loops
-   */
+  /** {@code outer} has the names of the enclosing nested jobs and loops. */
   private void visit(JobSpec job, String prefix, List<String> outer, int depth) {
     TaskGroups groups = new TaskGroups(job);
     for (TaskSpec task : job.tasks()) {

@@ -68,10 +68,7 @@ import org.jspecify.annotations.Nullable;
  * time, and ends attempts as their stubs specify.
  */
 final class TestCluster {
-  /**
-   * The simulated worker. Tasks on the default database must run on the server that hosts it, so
-   * the worker has that server's id.
-   */
+  /** Has the id of the default database's server, where tasks on that database must run. */
   private static final WorkerId WORKER = new WorkerId("n1");
 
   private static final int PLENTY = 1_000_000;
@@ -92,10 +89,7 @@ final class TestCluster {
   private final Stubs stubs;
   private final PriorityQueue<Ending> endings = new PriorityQueue<>();
 
-  /**
-   * The assigned attempts that still need a start report. Only those whose stub takes simulated
-   * time get one, so that they can time out.
-   */
+  /** Attempts that take simulated time and still need a start report, so they can time out. */
   private final List<AttemptKey> starting = new ArrayList<>();
 
   private final Map<String, ScheduleTimes> schedules = new HashMap<>();
@@ -279,10 +273,7 @@ final class TestCluster {
     return state.alerts().outbox(channel).map(TestCluster::counts);
   }
 
-  /**
-   * Counts a channel's alerts by event. The simulation never delivers alerts, so all of them are
-   * still in the channel's outbox.
-   */
+  /** The simulation never delivers alerts, so all of them are still in the outbox. */
   private static Map<String, String> counts(Outbox box) {
     Map<String, String> counts = new TreeMap<>();
     for (AlertEvent event : AlertEvent.values()) {
@@ -299,7 +290,6 @@ final class TestCluster {
 
   // ---- simulated time ----
 
-  /** The time of the next simulated event. */
   private long next() {
     long end = endings.isEmpty() ? Long.MAX_VALUE : endings.peek().atMs();
     long update = updates.isEmpty() ? Long.MAX_VALUE : updates.firstKey();
@@ -385,12 +375,11 @@ final class TestCluster {
       if (testedRun == null && run.spec().name().equals(testedJob)) {
         testedRun = run.id();
       }
-    }
-    if (event instanceof Event.OfRun(RunEvent.RunSubmitted(Run run))
-        && run.submission().cause() == Cause.SCHEDULE) {
+      if (run.submission().cause() == Cause.SCHEDULE) {
       ticks
           .computeIfAbsent(run.spec().name(), any -> new ArrayList<>())
           .add(run.submission().params().getOrDefault("tick", ""));
+      }
     }
   }
 
@@ -412,8 +401,7 @@ final class TestCluster {
   private void start(AttemptKey key, int task) {
     Run run = state.run(key.run()).orElse(null);
     if (run == null) {
-      // There is nothing to simulate. The task only waited for a dataset that was already ready, so
-      // assigning it ended both the task and its run.
+      // The task waited for a dataset that was ready, so assigning it has ended the run.
       return;
     }
     End end = (isTested(run.id()) ? stubs : Stubs.NONE).end(run, task, key.number(), nowMs);
@@ -446,10 +434,7 @@ final class TestCluster {
     endings.add(new Ending(nowMs + afterMs, index, key, report));
   }
 
-  /**
-   * Drops the scheduled times up to the test's start, even for schedules that catch up on all
-   * missed times.
-   */
+  /** Drops the times up to the test's start, even for schedules that catch up on them. */
   private List<Tick> sinceStart(List<Tick> found) {
     return found.stream().filter(tick -> tick.timeMs() > startMs).toList();
   }

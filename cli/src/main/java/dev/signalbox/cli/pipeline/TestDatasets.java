@@ -123,10 +123,7 @@ final class TestDatasets {
         .findFirst();
   }
 
-  /**
-   * Whether a run's data interval is the expected one. Timestamps must match exactly, and dates are
-   * compared as dataset triggers compare them.
-   */
+  /** Timestamps must match exactly. Dates are compared as dataset triggers compare them. */
   private static boolean matches(String text, @Nullable DataWindow was) {
     if (text.equals(NO_WINDOW)) {
       return was == null;

@@ -20,10 +20,7 @@ public record TestEnvironment(
   /** A placeholder for data sources of stubbed tasks, which must exist to register the job. */
   private static final Source UNUSED = new Source("duckdb::memory:", "", "");
 
-  /**
-   * A data source's connection settings. {@code passwordSecret} names the secret with the password.
-   * It and {@code user} may be empty.
-   */
+  /** A data source. The user and the name of the password's secret may be empty. */
   public record Source(String url, String user, String passwordSecret) {}
 
   /**
@@ -71,10 +68,7 @@ public record TestEnvironment(
     return new TestEnvironment(variables, secrets, sources);
   }
 
-  /**
-   * Returns the data source's name after substituting variables; empty for a URL or the default
-   * database.
-   */
+  /** The name after substituting variables; empty for a URL or the default database. */
   private static Optional<String> name(String datasource, Map<String, String> variables) {
     String name = datasource;
     for (Map.Entry<String, String> variable : variables.entrySet()) {

@@ -47,7 +47,6 @@ public final class GraphView {
     return lines;
   }
 
-  /** Adds the statement's dependencies and tables to its JSON object. */
   public void addTo(ObjectNode json, int number) {
     DependencyGraph.Node node = node(number);
     ArrayNode dependsOn = json.putArray("dependsOn");

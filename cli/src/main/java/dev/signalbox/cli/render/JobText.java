@@ -22,10 +22,7 @@ import java.util.Map;
 
 /** Formats registered jobs and their changes as text. */
 public final class JobText {
-  /**
-   * The minimum terminal width for showing the job list's OWNER and TAGS columns. Below it, they
-   * would leave no room for the schedule.
-   */
+  /** In a narrower terminal, the OWNER and TAGS columns would leave no room for the schedule. */
   private static final int LABELS_WIDTH_MIN = 130;
 
   private final Style style;
@@ -219,10 +216,7 @@ public final class JobText {
     return state.equals("active") ? Cell.left(state) : Cell.left(state).with(style::yellow);
   }
 
-  /**
-   * Lists the exported jobs' working directories, which would change if the jobs were applied from
-   * another directory.
-   */
+  /** Lists the exported jobs' working directories, which applying the export would change. */
   public static String elsewhere(Map<String, List<String>> jobs) {
     if (jobs.isEmpty()) {
       return "";

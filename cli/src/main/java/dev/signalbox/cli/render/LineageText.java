@@ -58,10 +58,7 @@ public record LineageText(LineageGraph graph, Terminal terminal, ZoneId zone) {
     return table.text(terminal);
   }
 
-  /**
-   * Turns the graph into trees by choosing at most one parent for each node. A node's remaining
-   * parents are added to {@code others}.
-   */
+  /** Chooses at most one parent for each node, and adds its remaining ones to {@code others}. */
   private Map<String, List<String>> parents(
       Map<String, Map<String, String>> links, Map<String, List<String>> others) {
     List<String> starts =

@@ -28,10 +28,7 @@ public final class RetryText {
         .collect(Collectors.joining());
   }
 
-  /**
-   * A hint on releasing the resources that failed teardown tasks left behind; empty if there are
-   * none.
-   */
+  /** A hint on releasing what failed teardown tasks left behind; empty if there is nothing. */
   static String unreleased(Run run) {
     return run.getUnreleasedCount() == 0
         ? ""

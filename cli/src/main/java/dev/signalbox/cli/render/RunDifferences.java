@@ -1,5 +1,6 @@
 package dev.signalbox.cli.render;
 
+import java.util.TreeMap;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Struct;
 import com.google.protobuf.Timestamp;
@@ -49,10 +50,7 @@ public final class RunDifferences {
     }
   }
 
-  /**
-   * Durations count as equal if they differ by less than this fraction or by less than {@code
-   * TOOK_LEAST}.
-   */
+  /** Durations are equal if they differ by less than this fraction or {@code TOOK_LEAST}. */
   private static final double TOOK_PART = 0.2;
 
   private static final Duration TOOK_LEAST = Duration.ofMillis(500);
@@ -154,7 +152,7 @@ public final class RunDifferences {
     facts.put("priority", Integer.toString(run.getPriority()));
     facts.put("version", run.getJobVersion() == 0 ? "" : Integer.toString(run.getJobVersion()));
     facts.put("cause", run.getCause());
-    sorted(run.getParamsMap())
+    new TreeMap<>(run.getParamsMap())
         .forEach(
             (name, value) ->
                 facts.put(ValueNames.isVariable(name) ? name : "params." + name, value));
@@ -192,8 +190,7 @@ public final class RunDifferences {
     for (Map.Entry<String, Value> entry : task.getStructValue().getFieldsMap().entrySet()) {
       String key = entry.getKey();
       String implied = entry.getValue().hasStringValue() ? SHORT_FORMS.getOrDefault(key, "") : "";
-      // Skip the key "retry": it is reported as "retryOf", because the path "retry" holds the retry
-      // policy.
+      // The key "retry" is reported as "retryOf", because the path "retry" is the retry policy.
       if (!key.equals("retry")) {
         flatten(facts, "spec.tasks." + name + "." + key + implied, entry.getValue());
       }
@@ -227,12 +224,12 @@ public final class RunDifferences {
 
   private static void spec(Map<String, String> facts, JobSpec spec) {
     facts.put("spec.timeout", duration(spec.hasTimeout(), spec.getTimeout()));
-    sorted(spec.getParamsMap()).forEach((name, value) -> facts.put("spec.params." + name, value));
+    new TreeMap<>(spec.getParamsMap()).forEach((name, value) -> facts.put("spec.params." + name, value));
     for (TaskSpec task : spec.getTasksList()) {
       String path = "spec.tasks." + task.getName() + ".";
       facts.put(path + "needs", String.join(", ", task.getNeedsList()));
       action(facts, path, task);
-      sorted(task.getEnvMap()).forEach((name, value) -> facts.put(path + "env." + name, value));
+      new TreeMap<>(task.getEnvMap()).forEach((name, value) -> facts.put(path + "env." + name, value));
       facts.put(path + "runs-on", String.join(", ", task.getRunsOnList()));
       facts.put(path + "workdir", task.getWorkdir());
       facts.put(path + "timeout", duration(task.hasTimeout(), task.getTimeout()));
@@ -265,7 +262,7 @@ public final class RunDifferences {
       case JOB -> {
         facts.put(path + "job", task.getJob().getName());
         facts.put(path + "version", Integer.toString(task.getJob().getVersion()));
-        sorted(task.getJob().getParamsMap())
+        new TreeMap<>(task.getJob().getParamsMap())
             .forEach((name, value) -> facts.put(path + "params." + name, value));
       }
       case WAIT_FOR -> facts.put(path + "wait-for", ProtoJson.line(task.getWaitFor()));
@@ -273,9 +270,7 @@ public final class RunDifferences {
     }
   }
 
-  private static Map<String, String> sorted(Map<String, String> map) {
-    return new java.util.TreeMap<>(map);
-  }
+  
 
   private static Duration between(Timestamp start, Timestamp end) {
     return Duration.between(Times.instant(start), Times.instant(end));

@@ -130,7 +130,6 @@ public final class RunText {
     return lines;
   }
 
-  /** Formats a table with one line per run. */
   public String list(List<Run> runs) {
     // Omit the queue column if all runs use the default queue, to leave room for the messages.
     boolean queues = runs.stream().anyMatch(run -> !run.getQueue().equals("default"));
@@ -288,8 +287,7 @@ public final class RunText {
   }
 
   private static List<Cell> usage(Attempt attempt) {
-    var cpu =
-        Duration.ofSeconds(attempt.getCpuTime().getSeconds(), attempt.getCpuTime().getNanos());
+    Duration cpu = Times.duration(attempt.getCpuTime());
     long bytes = attempt.getPeakMemoryBytes();
     return List.of(
         Cell.right(attempt.hasCpuTime() ? Durations.show(cpu) : ""),

@@ -33,11 +33,7 @@ final class TaskTree {
     needs.forEach((task, names) -> this.needs.put(task, new LinkedHashSet<>(names)));
   }
 
-  /**
-   * Returns the tree's lines in display order.
-   *
-   * @param needs each task's dependencies, which must have no cycle
-   */
+  /** Returns the lines in display order. The dependencies must have no cycle. */
   static List<Line> of(Map<String, List<String>> needs) {
     TaskTree tree = new TaskTree(needs);
     needs.keySet().forEach(tree::measure);
@@ -53,10 +49,7 @@ final class TaskTree {
     return tree.lines;
   }
 
-  /**
-   * Computes the length of the task's longest dependency chain. It is iterative, because a long
-   * chain would overflow the stack.
-   */
+  /** Computes the task's depth iteratively, because a long chain would overflow the stack. */
   private void measure(String start) {
     Deque<String> stack = new ArrayDeque<>(List.of(start));
     while (!stack.isEmpty()) {

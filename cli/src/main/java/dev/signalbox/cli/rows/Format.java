@@ -19,11 +19,6 @@ public enum Format {
     return this != TABLE;
   }
 
-  /**
-   * Creates the writer for this format.
-   *
-   * @param typing whether values always match their column's declared type
-   */
   public RowFormat writer(OutputStream out, ArrowStream.Typing typing) {
     return switch (this) {
       case CSV -> new CsvFormat(out, false);

@@ -144,7 +144,6 @@ final class JsonFormat implements RowFormat, RowVisitor {
     column++;
   }
 
-  /** Returns the quoted name followed by a colon. */
   private static String key(String name) {
     StringBuilder key = new StringBuilder();
     JsonString.quote(name, key);

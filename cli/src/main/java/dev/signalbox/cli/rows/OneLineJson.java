@@ -22,8 +22,7 @@ final class OneLineJson {
   private static String of(String document) {
     StringWriter line = new StringWriter();
     try (JsonParser parser = FACTORY.createParser(document);
-        // Copy through a buffer, which preserves the text of numbers. The generator would parse
-        // them.
+        // The buffer preserves the text of numbers, which the generator would parse.
         TokenBuffer whole = new TokenBuffer(parser);
         JsonGenerator generator = FACTORY.createGenerator(line)) {
       if (parser.nextToken() != null) {

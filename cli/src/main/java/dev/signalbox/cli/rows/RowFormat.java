@@ -5,18 +5,13 @@ import dev.signalbox.rows.output.FrameCodec;
 import java.io.IOException;
 import java.util.List;
 
-/**
- * Writes consecutive results in one output format. Rows are streamed, so at most one page is
- * buffered.
- */
+/** Streams consecutive results in one output format, buffering at most one page. */
 public interface RowFormat {
   void head(List<Column> columns) throws IOException;
 
   /**
-   * Writes rows of the current result, encoded as {@link FrameCodec#unpackRows} expects.
-   *
-   * @param rowsMax the maximum number of rows to write
-   * @return the number of rows in the batch
+   * Writes at most {@code rowsMax} rows of a batch from {@link FrameCodec#packRows}, and returns
+   * the number of rows in the batch.
    */
   int packed(byte[] rows, long rowsMax) throws IOException;
 

@@ -114,10 +114,7 @@ public record Contexts(String current, SortedMap<String, Context> all) {
         .resolve("signalbox/contexts.json");
   }
 
-  /**
-   * Reads the saved logins. It uses Jackson's streaming parser, because an ObjectMapper would add
-   * 20% to each command's startup time.
-   */
+  /** Uses the streaming parser: an ObjectMapper would add 20% to each command's startup time. */
   public static Contexts read(ProcessContext process) {
     Path file = file(process);
     String current = "";

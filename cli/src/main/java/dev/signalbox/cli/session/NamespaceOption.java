@@ -43,7 +43,6 @@ public final class NamespaceOption {
     return FullName.in(orDefault(context), written);
   }
 
-  /** Qualifies a queue name with its namespace. */
   public String queue(ProcessContext context, String written) {
     return FullName.ofQueue(orDefault(context), written);
   }

@@ -10,11 +10,7 @@ import java.util.Map;
 
 /**
  * Everything that a command may use from its process.
- *
- * @param environment the environment variables
  * @param directory the absolute working directory
- * @param input standard input
- * @param terminal standard output and error
  * @param clock wall time for display, and its zone
  * @param tail the arguments after {@code --}; empty if there are none
  * @param nodes starts a data directory's local server

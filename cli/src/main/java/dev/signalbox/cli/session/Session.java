@@ -1,5 +1,7 @@
 package dev.signalbox.cli.session;
 
+import dev.signalbox.api.v1.Run;
+import dev.signalbox.api.v1.GetRequest;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import dev.signalbox.api.v1.GetServerInfoRequest;
@@ -35,9 +37,7 @@ import java.util.function.Function;
 
 /** One command's link to the server that its options name. */
 public final class Session implements AutoCloseable {
-  /**
-   * The deadline for a resent submission. It is shorter because the first try has already waited.
-   */
+  /** The deadline for a resent submission is shorter, because the first try has waited. */
   private static final Duration ANSWER_TIME = Duration.ofSeconds(15);
 
   private static final Duration JOBS_TIME = Duration.ofMinutes(3);
@@ -59,10 +59,7 @@ public final class Session implements AutoCloseable {
     return open(context, options, text -> say(context, text));
   }
 
-  /**
-   * Opens a session without notices about slow starts or lost connections, which cron would send as
-   * mail.
-   */
+  /** Omits notices about slow starts or lost connections, which cron would send as mail. */
   public static Session openQuietly(ProcessContext context, TargetOptions options) {
     return open(context, options, _ -> {});
   }
@@ -78,9 +75,8 @@ public final class Session implements AutoCloseable {
     }
     Path dataDir = dataDir(context, options);
     if (options.needsExistingCluster() && LocalServer.isUnused(dataDir)) {
-      // Do not auto-start a local server for an auth or audit command. It would create a new
-      // cluster in this unused directory, so a server started there later could not join an
-      // existing one.
+      // Starting a server would create a new cluster in this directory, so a server started there
+      // later could not join an existing one.
       throw new CliException(
           ExitCode.UNREACHABLE,
           ErrorCode.CLUSTER_SERVER_STOPPED,
@@ -88,9 +84,9 @@ public final class Session implements AutoCloseable {
               + dataDir
               + " yet; start it first, or use --server. For a single new server, run: signalbox auth init");
     }
-    LocalServer node = new LocalServer(dataDir, context.nodes(), notices);
+    LocalServer server = new LocalServer(dataDir, context.nodes(), notices);
     named += options.dataDir == null ? "" : "--data-dir " + quoted(dataDir.toString()) + " ";
-    return new Session(new Link(node, notices), Optional.of(dataDir), Optional.empty(), named);
+    return new Session(new Link(server, notices), Optional.of(dataDir), Optional.empty(), named);
   }
 
   /** Connects to the given servers, ignoring options and environment variables. */
@@ -152,7 +148,7 @@ public final class Session implements AutoCloseable {
   private Optional<Path> dataDirHere(RemoteEndpoint server) {
     ServerInfo info;
     try {
-      info = call(stub -> stub.getServerInfo(GetServerInfoRequest.getDefaultInstance()));
+      info = serverInfo();
     } catch (CliException e) {
       if (!e.is(ErrorCode.FORBIDDEN)) {
         throw e;
@@ -182,9 +178,7 @@ public final class Session implements AutoCloseable {
     return call(stub -> OldServer.isFirstRelease(stub.getChannel()));
   }
 
-  /**
-   * Submits a run once. If the response is lost, the request is resent with the same request id.
-   */
+  /** Submits a run once. If the response is lost, it is resent with the same request id. */
   public Job submit(RunRequest request) {
     AtomicBoolean open = new AtomicBoolean();
     try {
@@ -222,10 +216,7 @@ public final class Session implements AutoCloseable {
     return link.call(retryPeriod(), call);
   }
 
-  /**
-   * Calls the job service with a longer deadline, because there may be thousands of registered
-   * jobs.
-   */
+  /** Calls the job service with a longer deadline, because there may be thousands of jobs. */
   public <T> T jobs(Function<JobServiceGrpc.JobServiceBlockingStub, T> call) {
     return of(JobServiceGrpc::newBlockingStub, call);
   }
@@ -264,6 +255,16 @@ public final class Session implements AutoCloseable {
         stub ->
             call.apply(
                 stubs.apply(stub.getChannel()).withDeadline(stub.getCallOptions().getDeadline())));
+  }
+
+  public ServerInfo serverInfo() {
+    return call(stub -> stub.getServerInfo(GetServerInfoRequest.getDefaultInstance()));
+  }
+
+  /** Fetches a run by its id or token, or the latest run of a job by its full name. */
+  public Run getRun(String run) {
+    GetRequest request = GetRequest.newBuilder().setRun(run).build();
+    return call(stub -> stub.get(request));
   }
 
   public RetryPeriod retryPeriod() {

@@ -13,9 +13,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Function;
 
-/**
- * Transfers blobs to and from the cluster. If its server fails, a transfer continues on another.
- */
+/** Transfers blobs to and from the cluster. If a server fails, another continues. */
 public final class SessionBlobs implements BlobPort {
   private final Session session;
 

@@ -9,10 +9,7 @@ import java.util.TreeMap;
 record Catalog(Map<String, List<String>> tables) {
   static final Catalog EMPTY = new Catalog(Map.of());
 
-  /**
-   * Returns a query for all pairs of table and column name, or an empty string for an unsupported
-   * dialect.
-   */
+  /** A query for all pairs of table and column name; empty for an unsupported dialect. */
   static String query(Dialect dialect) {
     return switch (dialect) {
       case SQLITE ->

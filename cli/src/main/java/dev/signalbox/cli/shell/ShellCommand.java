@@ -3,12 +3,7 @@ package dev.signalbox.cli.shell;
 import java.util.List;
 import java.util.Locale;
 
-/**
- * A meta-command, which the prompt handles instead of the database.
- *
- * @param name the command's name without its prefix
- * @param argument empty if there is none
- */
+/** A meta-command of the prompt, such as {@code \d}. Its argument may be empty. */
 record ShellCommand(String name, String argument) {
   static final List<String> NAMES = List.of("\\q", "\\?", "\\d");
 

@@ -5,19 +5,10 @@ import java.util.List;
 
 /** Runs the prompt's statements, all on one connection. */
 public interface SqlRunner {
-  /**
-   * Runs statements in order until one fails, and shows their results.
-   *
-   * @return whether all succeeded
-   */
+  /** Runs and shows statements in order until one fails. Returns whether all succeeded. */
   boolean run(List<String> statements);
 
-  /**
-   * Runs a query and shows nothing.
-   *
-   * @param max how long it may take
-   * @return its rows as text, no more than fit in memory; none if it failed
-   */
+  /** Runs a query silently. Returns a limited number of rows, or none if it failed. */
   List<List<String>> query(String statement, Duration max);
 
   /**

@@ -21,10 +21,7 @@ public final class SqlShell {
   private static final Set<String> CHANGE_TABLES =
       Set.of("create", "drop", "alter", "use", "attach", "detach", "rename", "rollback", "commit");
 
-  /**
-   * The timeout for loading table and column names for Tab completion. It is short so that a busy
-   * database does not block typing.
-   */
+  /** Short, so that loading names from a busy database does not block typing. */
   private static final Duration COMPLETION_TIME = Duration.ofSeconds(3);
 
   private static final Duration DESCRIPTION_TIME = Duration.ofHours(1);
@@ -38,13 +35,7 @@ public final class SqlShell {
   /** Loaded on demand, and cleared when the tables may have changed. */
   private Catalog catalog = Catalog.EMPTY;
 
-  /**
-   * Runs the prompt on the process's terminal until the user quits.
-   *
-   * @param name the data source's name, shown in the prompt
-   * @param history the history file
-   * @throws IOException if the terminal cannot be used
-   */
+  /** Runs the prompt, which shows the data source's {@code name}, until the user quits. */
   public static void onThisTerminal(
       SqlRunner runner, Dialect dialect, String name, Optional<Path> history) throws IOException {
     try (Terminal terminal = TerminalBuilder.builder().system(true).build()) {
@@ -72,7 +63,6 @@ public final class SqlShell {
     reader = builder.build();
   }
 
-  /** Reads and runs input until the user quits. */
   void run() {
     runner.say("Type help for help, \\q to quit.");
     terminal.handle(Signal.INT, signal -> runner.cancel());
@@ -91,14 +81,14 @@ public final class SqlShell {
         if (command.name().equals("\\q")) {
           return;
         }
-        obey(command);
+        runCommand(command);
       } else {
-        ask(SqlInput.of(line, dialect));
+        runStatements(SqlInput.of(line, dialect));
       }
     }
   }
 
-  private void ask(SqlInput input) {
+  private void runStatements(SqlInput input) {
     List<String> statements = input.statements().stream().map(SqlInput::sent).toList();
     if (!statements.isEmpty()) {
       runner.run(statements);
@@ -108,7 +98,7 @@ public final class SqlShell {
     }
   }
 
-  private void obey(ShellCommand command) {
+  private void runCommand(ShellCommand command) {
     switch (command.name()) {
       case "\\?" -> runner.say(ShellCommand.HELP);
       case "\\d" -> describe(command.argument());

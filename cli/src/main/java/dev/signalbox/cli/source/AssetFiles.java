@@ -38,10 +38,7 @@ import org.jspecify.annotations.Nullable;
  * fit. Otherwise all but the templates and the smallest files go into an archive.
  */
 public final class AssetFiles implements AssetSource {
-  /**
-   * Files up to this size stay out of the archive, so that editing a script does not upload the
-   * data again.
-   */
+  /** Smaller files stay out of the archive, so that editing a script uploads no data again. */
   private static final int SMALL_BYTES_MAX = 64 * 1024;
 
   /** Bounds the directory walk, because symbolic links can make a small tree look endless. */
@@ -80,10 +77,7 @@ public final class AssetFiles implements AssetSource {
     this.tree = tree;
   }
 
-  /**
-   * A cheap check for whether a job file may name other files, to avoid parsing thousands that do
-   * not.
-   */
+  /** A cheap check, to avoid parsing thousands of job files that name no other files. */
   static boolean mayBeNamedIn(String document) {
     return document.contains("assets") || document.contains("calendar");
   }

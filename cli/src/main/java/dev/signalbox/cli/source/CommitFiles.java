@@ -29,8 +29,7 @@ public final class CommitFiles {
     this.log = log;
     this.top = top;
     this.paths = paths;
-    // Find submodules as the empty directories: git tracks no empty directory, but creates one for
-    // each submodule that was not fetched.
+    // Git tracks no empty directory, but creates one for each submodule that was not fetched.
     submodules =
         paths.stream()
             .filter(
@@ -88,10 +87,7 @@ public final class CommitFiles {
     return path.startsWith(directory) && !("/" + directory.relativize(path)).contains("/.");
   }
 
-  /**
-   * Checks that a linked directory hides no job files. The search does not follow such links, which
-   * is harmless for data.
-   */
+  /** The search does not follow links to directories, so they must hide no job files. */
   private void checkLink(Path directory, Path link) throws IOException {
     Path target = link.toRealPath();
     for (Path file : paths) {
@@ -111,10 +107,7 @@ public final class CommitFiles {
     }
   }
 
-  /**
-   * Rejects a path whose content the checkout lacks: in a submodule, in Git LFS, or encrypted by
-   * git-crypt.
-   */
+  /** Rejects a path whose content the checkout lacks: in a submodule, Git LFS or git-crypt. */
   void check(Path path) throws IOException {
     Path real = Files.exists(path) ? path.toRealPath() : path.normalize();
     String head = "";

@@ -1,5 +1,6 @@
 package dev.signalbox.cli.source;
 
+import dev.signalbox.core.job.Datasource;
 import dev.signalbox.api.v1.ClusterInfo;
 import dev.signalbox.api.v1.GetClusterRequest;
 import dev.signalbox.api.v1.GetPolicyRequest;
@@ -41,7 +42,7 @@ record Destination(boolean seesFiles, String worker, boolean hasDefaultDatabase)
     }
     String self =
         session
-            .call(stub -> stub.getServerInfo(GetServerInfoRequest.getDefaultInstance()))
+            .serverInfo()
             .getNode();
     boolean hasDefault =
         cluster.getWorkersList().stream()
@@ -70,18 +71,14 @@ record Destination(boolean seesFiles, String worker, boolean hasDefaultDatabase)
       if (e.exitCode() != ExitCode.USAGE) {
         throw e;
       }
-      // The namespace has no policy, or the caller has no role in it. Ignore that here, because
-      // submitting the job will fail with the proper error.
+      // There is no policy, or the caller has no role. The submission reports the proper error.
       return this;
     }
   }
 
-  /**
-   * Adjusts for a single task, which cannot use a local directory if it must run on another
-   * machine.
-   */
+  /** Treats the server as remote if the task must run on another machine. */
   Destination forTask(TaskSpec task) {
-    boolean usesDefault = JobUpload.usesDefaultDatabase(task);
+    boolean usesDefault = Datasource.usesDefault(task);
     boolean asksForOther = !task.runsOn().isEmpty() && !task.runsOn().contains(label());
     boolean needsOther = usesDefault ? !hasDefaultDatabase : asksForOther;
     return !worker.isEmpty() && needsOther ? ELSEWHERE : this;

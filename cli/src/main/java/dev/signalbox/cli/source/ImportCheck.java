@@ -22,9 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/**
- * Builds the environments of a job's Python tasks, imports their functions, and checks the calls.
- */
+/** Checks a job's Python calls by building their environments and importing the functions. */
 public final class ImportCheck {
   private static final Pattern SETTING =
       Pattern.compile(
@@ -69,8 +67,7 @@ public final class ImportCheck {
   private List<Problem> check(List<TaskSpec> tasks) {
     Map<Group, List<TaskSpec>> groups = new LinkedHashMap<>();
     for (TaskSpec task : tasks) {
-      // Skip tasks that cannot be checked locally: a container uses its image's packages, and a
-      // workdir may exist only on the worker.
+      // A container uses its image's packages, and a workdir may exist only on the worker.
       if (task.action() instanceof Action.Python python
           && task.container().isNone()
           && task.workdir().isEmpty()

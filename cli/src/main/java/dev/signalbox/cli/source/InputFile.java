@@ -86,10 +86,7 @@ public final class InputFile {
         text.getBytes(StandardCharsets.UTF_8));
   }
 
-  /**
-   * Reads a file to run. A SQL file that is too large for the Raft log is not read, but sent as an
-   * asset.
-   */
+  /** A SQL file that is too large for the Raft log is not read, but sent as an asset. */
   static InputFile readToRun(ProcessContext context, String file) {
     Path path = path(context, file);
     if (path.toFile().length() <= Bounds.PROGRAM_BYTES_MAX
@@ -160,11 +157,7 @@ public final class InputFile {
     return file.endsWith(".py") ? compile(context, file) : read(context, file).documents();
   }
 
-  /**
-   * Compiles a Python file.
-   *
-   * @param job the job to select; empty for all
-   */
+  /** Compiles a Python file, and selects {@code job}, or all jobs if that is empty. */
   private static InputFile ofPython(ProcessContext context, String file, String job) {
     List<InputFile> all = compile(context, file);
     List<InputFile> jobs =
@@ -225,10 +218,7 @@ public final class InputFile {
         .isPresent();
   }
 
-  /**
-   * Whether the argument names a registered job: it has no known file extension, and no such file
-   * exists.
-   */
+  /** Whether the argument names a registered job rather than a file. */
   public static boolean isJobName(ProcessContext context, String given) {
     return FullName.is(FullName.in(FullName.DEFAULT, given))
         && ENDINGS.stream().noneMatch(given.toLowerCase(Locale.ROOT)::endsWith)
@@ -400,10 +390,7 @@ public final class InputFile {
     }
   }
 
-  /**
-   * Lists the files in the same directory, with the same path prefix, as suggestions for a mistyped
-   * name.
-   */
+  /** The files in the same directory, as suggestions for a mistyped name. */
   private static List<String> beside(Path path, String given) {
     String prefix = given.substring(0, given.lastIndexOf('/') + 1);
     Path parent = path.getParent();

@@ -77,10 +77,7 @@ public final class JobFiles {
     }
   }
 
-  /**
-   * The directory of the job files, and the commit's files. If {@code commit} is null, .gitignore
-   * selects the files.
-   */
+  /** The job files' directory in a checkout. Without a commit, .gitignore selects the files. */
   public record Checkout(String path, @Nullable CommitFiles commit) {}
 
   /**
@@ -151,8 +148,7 @@ public final class JobFiles {
     try {
       return session.jobs(stub -> call.apply(stub, whole));
     } catch (CliException rejected) {
-      // The server's error names jobs only. Validate locally to report all problems with file and
-      // line.
+      // The server names only jobs. Validate locally to report all problems with file and line.
       List<String> problems =
           rejected.code().filter(code -> code.area().equals("JOB")).isPresent()
               ? problems(context, files)

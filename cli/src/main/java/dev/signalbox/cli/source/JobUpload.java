@@ -16,16 +16,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/**
- * Uploads a job's files before it is submitted, and warns about files that will be missing where it
- * runs.
- */
+/** Uploads a job's files, and warns about those that will be missing where it runs. */
 final class JobUpload {
   private final ProcessContext context;
   private final Session session;
   private final Destination destination;
   private final JobFiles.Archiver uploader;
-  private final Set<String> said = new HashSet<>();
+  private final Set<String> shownWarnings = new HashSet<>();
   private final Map<String, JobUpload> byNamespace = new HashMap<>();
 
   JobUpload(ProcessContext context, Session session, Destination destination) {
@@ -72,11 +69,7 @@ final class JobUpload {
     return !destination.seesFiles() || !destination.worker().isEmpty();
   }
 
-  /**
-   * Warns about files that the job may not find.
-   *
-   * @param file the job file as the user named it; empty for a command or a SQL program
-   */
+  /** Warns about files that may be missing. {@code file} is empty if there is no job file. */
   void warn(JobSpec job, AssetFiles assets, String file) {
     Path directory = assets.root();
     String prefix = "warning: " + (file.isEmpty() ? "" : file + ": ");
@@ -90,7 +83,7 @@ final class JobUpload {
       paths.warnings(job).forEach(warning -> session.link().notice(prefix + warning));
     } else if (!destination.worker().isEmpty() && !file.isEmpty()) {
       String warning = ofOneMachine(job, directory);
-      if (said.add(warning)) {
+      if (shownWarnings.add(warning)) {
         session.link().notice("warning: " + warning);
       }
     }
@@ -99,7 +92,7 @@ final class JobUpload {
   private String ofOneMachine(JobSpec job, Path directory) {
     boolean fails =
         !destination.hasDefaultDatabase()
-            && job.tasks().stream().anyMatch(JobUpload::usesDefaultDatabase);
+            && job.tasks().stream().anyMatch(Datasource::usesDefault);
     return "tasks without runs-on use %s, so they run only on this machine (%s).%s To run them anywhere, specify the server's network address with --server"
         .formatted(
             directory,
@@ -109,7 +102,5 @@ final class JobUpload {
                 : "");
   }
 
-  static boolean usesDefaultDatabase(TaskSpec task) {
-    return Datasource.usesDefault(task);
-  }
+
 }

@@ -26,19 +26,12 @@ final class PythonJobs {
       Pattern.compile(
           "(?m)^(from signalbox import (\\([^)]*|.*)\\bjob\\b|\\s*@signalbox\\.job\\b|# signalbox: jobs)");
 
-  /**
-   * One job of a Python file.
-   *
-   * @param lines for each line of the text, the line of the Python file that it comes from
-   */
+  /** A compiled job. {@code lines} has the Python source line for each line of its text. */
   record Job(String name, String text, List<Integer> lines) {}
 
   private PythonJobs() {}
 
-  /**
-   * Whether a Python file found in a directory defines jobs and should be executed. Tests and other
-   * programs are not.
-   */
+  /** Whether a file that a directory search found defines jobs, and so should be executed. */
   static boolean definesJobs(Path file) throws IOException {
     if (String.valueOf(file.getFileName()).matches("test_.*|.*_test\\.py|conftest\\.py")) {
       return false;

@@ -15,17 +15,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/**
- * Runs tools of the Python task runner on this machine, in the environment that a task would have.
- */
+/** Runs tools of the Python task runner on this machine, in a task's environment. */
 public record PythonTool(ProcessContext context, Path directory) {
   /** The variable that names an interpreter to use instead of the task's environment. */
   static final String INTERPRETER = "SIGNALBOX_INTERPRETER";
 
-  /**
-   * Defaults the interpreter to that of the active virtual environment, which has the developer's
-   * packages.
-   */
+  /** Defaults the interpreter to the active virtual environment's, for its packages. */
   public static Map<String, String> withActiveInterpreter(ProcessContext context) {
     Map<String, String> variables = new TreeMap<>(context.environment());
     String active = context.variable("VIRTUAL_ENV", "");

@@ -37,11 +37,7 @@ public final class SingleTask {
   private final TaskSpec task;
   private final String job;
 
-  /**
-   * Creates the submission.
-   *
-   * @param directory the base of the task's relative paths
-   */
+  /** {@code directory} is the base of the task's relative paths. */
   public SingleTask(
       ProcessContext context, Session session, Path directory, TaskSpec task, String job) {
     this.job = job;
@@ -53,11 +49,7 @@ public final class SingleTask {
     this.task = task;
   }
 
-  /**
-   * Adds the task to the request.
-   *
-   * @param named files to send with the task, relative to its directory
-   */
+  /** Adds the task with the {@code named} assets, which are relative to its directory. */
   public void addTo(RunRequest.Builder request, List<String> named) {
     List<String> assets = new ArrayList<>(named);
     if (!destination.seesFiles() && task.action() instanceof Action.Database) {
@@ -79,7 +71,7 @@ public final class SingleTask {
       upload.warn(JobSpec.of(job, task), new AssetFiles(directory), "");
       request.getSpecBuilder().setName(job).addTasks(spec());
     } else {
-      addDocument(request, job, assets);
+      addDocument(request, assets);
     }
   }
 
@@ -118,7 +110,7 @@ public final class SingleTask {
     };
   }
 
-  private void addDocument(RunRequest.Builder request, String job, List<String> assets) {
+  private void addDocument(RunRequest.Builder request, List<String> assets) {
     boolean needsCopy =
         !assets.isEmpty() && (!task.container().isNone() || !destination.seesFiles());
     TaskSpec written = needsCopy ? task.withFiles(task.files().withWorkspace(".")) : task;

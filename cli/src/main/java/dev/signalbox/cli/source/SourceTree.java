@@ -15,10 +15,7 @@ final class SourceTree {
   private final @Nullable Path checkout;
   private final @Nullable CommitFiles commit;
 
-  /**
-   * Confines reads to a directory. If a commit is given, it selects the files instead of
-   * .gitignore.
-   */
+  /** Confines reads to a directory. A commit selects the files instead of .gitignore. */
   SourceTree(@Nullable Path checkout, @Nullable CommitFiles commit) {
     this.checkout = checkout;
     this.commit = commit;

@@ -56,10 +56,7 @@ enum YamlKind {
           "site_name",
           "openapi");
 
-  /**
-   * The built-in job file keys, without those of extensions, plus names that users often write by
-   * mistake.
-   */
+  /** The built-in job file keys, plus names that users often write by mistake. */
   private static final List<String> SETTINGS =
       Stream.of(
               JobKeys.TABLE.names(),
@@ -147,10 +144,7 @@ enum YamlKind {
     return foreign ? Optional.of(OTHER) : Optional.empty();
   }
 
-  /**
-   * Recognizes a dbt profile by its structure, because it can have any name, such as "dbt" or
-   * "default".
-   */
+  /** Goes by structure, because a profile can have any name, such as "dbt" or "default". */
   private static boolean isDbtProfile(YamlNode node) {
     return child(node, "outputs")
         .flatMap(YamlKind::entries)

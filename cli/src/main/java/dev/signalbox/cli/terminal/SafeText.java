@@ -19,11 +19,7 @@ public final class SafeText {
     return new SafeText(ControlCharacters.escape(text));
   }
 
-  /**
-   * Escapes the text and colours it.
-   *
-   * @param colour a method of {@link Style}
-   */
+  /** Escapes the text, and colours it with a method of {@link Style}. */
   public static SafeText of(String text, UnaryOperator<String> colour) {
     return new SafeText(colour.apply(of(text).text));
   }

@@ -25,7 +25,6 @@ public final class Screen {
     return new Screen(terminal, terminal.errIsTerminal());
   }
 
-  /** Creates a screen without a progress display. */
   public static Screen plain(Terminal terminal) {
     return new Screen(terminal, false);
   }
@@ -112,10 +111,7 @@ public final class Screen {
     }
   }
 
-  /**
-   * Ends an unfinished line on a terminal before the CLI prints its own. Redirected output stays
-   * unchanged.
-   */
+  /** Ends an unfinished line on a terminal. Redirected output stays unchanged. */
   private void freshLine(boolean onScreen) {
     if (onScreen && midLine) {
       if (terminal.errIsTerminal()) {
@@ -142,8 +138,7 @@ public final class Screen {
   private void draw() {
     if (!frame.isEmpty()) {
       freshLine(true);
-      // Disable wrapping: the window may have become narrower, and a wrapped line would not be
-      // erased.
+      // The window may have become narrower, and a wrapped line would not be erased.
       control(WRAP_OFF + String.join("\n", frame) + WRAP_ON + "\n");
       drawnLines = frame.size();
       terminal.flush();

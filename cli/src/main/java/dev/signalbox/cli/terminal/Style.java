@@ -1,10 +1,6 @@
 package dev.signalbox.cli.terminal;
 
-/**
- * Applies ANSI colours if they are enabled.
- *
- * @param on whether escape sequences may be written
- */
+/** Applies ANSI colours if they are enabled. */
 public record Style(boolean on) {
   public String bold(String text) {
     return wrap("1", text);

@@ -7,12 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * Standard output and error. Text is always UTF-8.
- *
- * @param size the window's size, queried on demand
- * @param colours whether colours are enabled
- */
+/** Standard output and error. Text is always UTF-8. */
 public record Terminal(
     OutputStream out,
     OutputStream err,
@@ -21,7 +16,6 @@ public record Terminal(
     WindowSize size,
     boolean colours) {
 
-  /** Creates the terminal for this process's standard streams. */
   public static Terminal ofProcess(OutputStream out, OutputStream err, Map<String, String> env) {
     boolean dumb = "dumb".equals(env.getOrDefault("TERM", "dumb"));
     boolean outTty = TtyCheck.isTerminal(1);
@@ -60,9 +54,7 @@ public record Terminal(
     write(out, bytes);
   }
 
-  /**
-   * Escapes control characters even if stderr is a file, which may later be viewed in a terminal.
-   */
+  /** Escapes control characters even for a file, which may later be viewed in a terminal. */
   public void printErr(String text) {
     printErr(SafeText.of(text));
   }

@@ -39,7 +39,7 @@ public final class Cells {
 
   /** Escapes control characters, so that data cannot move the cursor. */
   public static String printable(String text) {
-    if (text.chars().noneMatch(c -> isControl((char) c))) {
+    if (text.chars().noneMatch(Character::isISOControl)) {
       return text;
     }
     StringBuilder shown = new StringBuilder(text.length() + 8);
@@ -50,7 +50,7 @@ public final class Cells {
         case '\r' -> shown.append("\\r");
         case '\t' -> shown.append("\\t");
         default -> {
-          if (isControl(c)) {
+          if (Character.isISOControl(c)) {
             shown.append(String.format("\\x%02x", (int) c));
           } else {
             shown.append(c);
@@ -61,9 +61,7 @@ public final class Cells {
     return shown.toString();
   }
 
-  private static boolean isControl(char c) {
-    return c < ' ' || (c >= 0x7f && c < 0xa0);
-  }
+  
 
   private static String raw(Value value) {
     return switch (value) {
@@ -88,10 +86,7 @@ public final class Cells {
     };
   }
 
-  /**
-   * Formats a list element, with SQL quotes if it could be mistaken for several elements, none or
-   * NULL.
-   */
+  /** Quotes a list element if it could be mistaken for several elements, none or NULL. */
   private static String item(Value value) {
     String text = raw(value);
     boolean ambiguous =

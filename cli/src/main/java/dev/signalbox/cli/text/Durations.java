@@ -6,9 +6,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/**
- * Durations as people write and read them: {@code 250ms}, {@code 30s}, {@code 1h30m}, {@code 7d}.
- */
+/** Durations as people write and read them: {@code 250ms}, {@code 1h30m}, {@code 7d}. */
 public final class Durations {
   public static final String FORM = Spans.FORM;
 
@@ -20,10 +18,7 @@ public final class Durations {
     return ms.isPresent() ? Optional.of(Duration.ofMillis(ms.getAsLong())) : Optional.empty();
   }
 
-  /**
-   * Formats a duration: {@code 0.02 s}, {@code 3.2 s}, {@code 1m 05s}, {@code 2h 03m}, {@code 3d
-   * 04h}.
-   */
+  /** Formats a duration, such as {@code 0.02 s}, {@code 1m 05s} or {@code 3d 04h}. */
   public static String show(Duration duration) {
     long ms = Math.max(0, duration.toMillis());
     if (ms < 100) {

@@ -75,12 +75,7 @@ public final class Table {
     return rows.size();
   }
 
-  /**
-   * Renders the table.
-   *
-   * @param width the available width; 0 for unlimited
-   * @param headColour the colour of the headers and the line below them
-   */
+  /** Renders the table. A width of 0 is unlimited. */
   public List<String> lines(int width, UnaryOperator<String> headColour) {
     int[] widths = naturalWidths();
     int shown = width > 0 ? fit(widths, width) : widths.length;
@@ -104,12 +99,7 @@ public final class Table {
   }
 
   private boolean isRight(int column) {
-    for (List<Cell> row : rows) {
-      if (column < row.size() && row.get(column).right()) {
-        return true;
-      }
-    }
-    return false;
+    return rows.stream().anyMatch(row -> column < row.size() && row.get(column).right());
   }
 
   private String line(List<Cell> cells, int[] widths, int shown) {

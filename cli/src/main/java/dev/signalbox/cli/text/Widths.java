@@ -19,7 +19,7 @@ public final class Widths {
     if (of(text) <= columns) {
       return text;
     }
-    StringBuilder kept = new StringBuilder();
+    StringBuilder prefix = new StringBuilder();
     int width = 0;
     for (int i = 0; i < text.length(); ) {
       int c = text.codePointAt(i);
@@ -27,10 +27,10 @@ public final class Widths {
         break;
       }
       width += of(c);
-      kept.appendCodePoint(c);
+      prefix.appendCodePoint(c);
       i += Character.charCount(c);
     }
-    return kept.append('…').toString();
+    return prefix.append('…').toString();
   }
 
   public static String padRight(String text, int columns) {

@@ -18,9 +18,7 @@ public final class CopyErrors {
             + ", so a failure could leave the table half written, and a retry could double rows. To accept that, set \"atomic: false\" in \"into\"");
   }
 
-  /**
-   * The error for a value that does not fit its column. A different column type might accept it.
-   */
+  /** The error for a value that does not fit its column, but might fit another type. */
   public static ExtendedException unfit(String problem) {
     ExtendedException error = failed(problem);
     error.initCause(new IllegalArgumentException());

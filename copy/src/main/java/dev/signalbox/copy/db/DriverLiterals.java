@@ -12,10 +12,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Renders values as SQL literals, for drivers that only emulate parameter binding and corrupt some
- * values.
- */
+/** SQL literals for drivers that only emulate parameter binding and corrupt some values. */
 public final class DriverLiterals {
   private static final Pattern PLAIN = Pattern.compile("[\\w .:+-]*");
   private static final Pattern WRAPPERS = Pattern.compile("^((LowCardinality|Nullable)\\()+");
@@ -29,7 +26,6 @@ public final class DriverLiterals {
     return Set.of(Dialect.TRINO, Dialect.SPARK, Dialect.HIVE, Dialect.CLICKHOUSE).contains(engine);
   }
 
-  /** Renders a value that {@link Conversion} has produced as a SQL literal. */
   public static String of(Object value, TargetColumn column, Dialect engine) {
     if (value instanceof byte[] bytes) {
       return (engine == Dialect.TRINO ? "from_hex('" : "unhex('")

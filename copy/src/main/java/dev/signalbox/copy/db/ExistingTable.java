@@ -139,9 +139,7 @@ public record ExistingTable(
             .anyMatch(word -> DESIGN.matcher(word).matches() || (!mysql && word.equals("COLLATE")));
   }
 
-  /**
-   * Whether a view may refer to the table. For PostgreSQL, {@code PLAIN_IN_POSTGRES} covers this.
-   */
+  /** Whether a view may refer to the table. {@code PLAIN_IN_POSTGRES} covers PostgreSQL. */
   private static boolean hasViews(Session session, TableName table) throws SQLException {
     List<String> views =
         switch (session.product()) {

@@ -41,10 +41,7 @@ public sealed interface Replacement
   /** Discards the staging table. Errors are added to the failure as suppressed. */
   void abort(Throwable failure);
 
-  /**
-   * Derives the staging table's name. It is the same for all spellings of the target, so it can
-   * also name a lock.
-   */
+  /** The name is the same for all spellings of the target, so it can also name a lock. */
   static TableName staging(TableName target) {
     byte[] name = String.join(".", target.parts()).toLowerCase(Locale.ROOT).getBytes(UTF_8);
     return target.sibling(

@@ -62,10 +62,7 @@ public final class Session {
     return rules;
   }
 
-  /**
-   * Logs that a behaviour differs from Signalbox 0.4, but only if it is unknown which release the
-   * job was written for.
-   */
+  /** Logs a difference from release 0.4, if it is unknown which release the job is for. */
   public void warnOfRules(String difference) {
     if (rules == JobRules.UNKNOWN) {
       log("Warning: " + JobRules.warning(difference) + ".");
@@ -109,9 +106,7 @@ public final class Session {
         };
   }
 
-  /**
-   * The database's actual dialect if known, which may differ from the one used to split statements.
-   */
+  /** The actual dialect if known, which may differ from the one used to split statements. */
   public Dialect engine() {
     return (database instanceof DropIn driver && driver.engine() != Dialect.GENERIC)
         ? driver.engine()
@@ -153,8 +148,7 @@ public final class Session {
   }
 
   public String quote(String identifier) {
-    // SQLite is among the databases that get backticks, because it would silently read an unknown
-    // name in double quotes as a string literal.
+    // SQLite gets backticks because it reads an unknown name in double quotes as a string.
     String mark = BACKTICKS.contains(engine().name()) ? "`" : "\"";
     String name =
         (engine() == Dialect.CLICKHOUSE || engine() == Dialect.BIGQUERY)
@@ -225,10 +219,7 @@ public final class Session {
     database.control(sql);
   }
 
-  /**
-   * Runs a cleanup statement after a failure. A cleanup error is added to that failure as
-   * suppressed.
-   */
+  /** Runs a cleanup statement. Its error is added to the failure as suppressed. */
   public void undo(String sql, Throwable failure) {
     try {
       control(sql);

@@ -7,11 +7,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/**
- * A table's full name in the database.
- *
- * @param parts catalog, schema and table on DuckDB; otherwise schema and table
- */
+/** A table's full name: catalog (on DuckDB, Trino and Spark), schema and table. */
 public record TableName(List<String> parts) {
   private static final Pattern PART = Pattern.compile("\"([^\"]+)\"|([^.\"]+)");
 
@@ -19,10 +15,7 @@ public record TableName(List<String> parts) {
     parts = List.copyOf(parts);
   }
 
-  /**
-   * Splits a qualified name, and folds the case of unquoted parts. Returns an empty list if it is
-   * malformed.
-   */
+  /** Splits a qualified name, folding the case of unquoted parts. Empty if it is malformed. */
   public static List<String> split(String name, UnaryOperator<String> fold) {
     List<MatchResult> found = PART.matcher(name).results().toList();
     return found.stream().map(MatchResult::group).collect(Collectors.joining(".")).equals(name)

@@ -105,8 +105,7 @@ public record TargetColumn(
     } else if (session.product() == Product.MYSQL
         && (type.id() == TypeId.DOUBLE || type.id() == TypeId.FLOAT)
         && limit <= 30) {
-      // A floating-point column with a scale, such as DOUBLE(10,2), rounds its values, so treat it
-      // as a decimal.
+      // A column such as DOUBLE(10,2) rounds its values, so treat it as a decimal.
       type = ColumnType.decimal(meta.getPrecision(i), limit);
     }
     return new TargetColumn(
@@ -120,10 +119,7 @@ public record TargetColumn(
         meta.isNullable(i) == ResultSetMetaData.columnNoNulls);
   }
 
-  /**
-   * Describes a column by parsing its type name, such as varchar(10), for drivers that report the
-   * limits nowhere else.
-   */
+  /** Parses a type name such as varchar(10), for drivers that report limits nowhere else. */
   private static TargetColumn named(Column column, Dialect engine) {
     ColumnType type =
         (column.type().matches("real|float|.*\\bFloat32\\)*")

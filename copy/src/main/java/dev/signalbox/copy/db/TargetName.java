@@ -14,10 +14,7 @@ import java.util.stream.Stream;
 
 /** Resolves the table name in a task's {@code into}. */
 public final class TargetName {
-  /**
-   * The longest identifier in PostgreSQL. It truncates longer names, so two of them could refer to
-   * the same table.
-   */
+  /** PostgreSQL truncates longer names, so two of them could refer to the same table. */
   private static final int POSTGRES_NAME_BYTES = 63;
 
   private TargetName() {}
@@ -55,8 +52,7 @@ public final class TargetName {
   private static List<List<String>> searchPath(Session session) throws SQLException, IOException {
     List<List<String>> schemas = new ArrayList<>();
     switch (session.product()) {
-      // Read the search path with session.query instead of session.strings. Behind a connection
-      // pooler, only the former sees the user's SET statements.
+      // Behind a connection pooler, query() sees the user's SET statements; strings() does not.
       case POSTGRES ->
           session.query(
               "select s::text from unnest(current_schemas(false)) s where s not like 'pg!_temp%' escape '!'",

@@ -86,10 +86,7 @@ public final class TransactionalReplacement implements Replacement {
     }
   }
 
-  /**
-   * Keeps the existing table if possible, because PostgreSQL ties views and grants to the table and
-   * not to its name.
-   */
+  /** Keeps the table if possible: PostgreSQL ties views and grants to it, not to its name. */
   private void swapInPostgres() throws SQLException {
     Catalog catalog = new Catalog(session);
     String column = "attname || ' ' || pg_catalog.format_type(atttypid, atttypmod)";
@@ -124,10 +121,7 @@ public final class TransactionalReplacement implements Replacement {
     session.log("The columns of " + name + " changed, so its grants and indexes were dropped.");
   }
 
-  /**
-   * Drops the target and renames the staging table, with legacy_alter_table on. Without that
-   * pragma, RENAME fails if a view refers to the dropped table.
-   */
+  /** Without legacy_alter_table, RENAME fails if a view refers to the dropped table. */
   private void swapInSqlite() throws SQLException {
     boolean legacy = session.string("pragma legacy_alter_table").equals("1");
     session.control("pragma legacy_alter_table = 1");

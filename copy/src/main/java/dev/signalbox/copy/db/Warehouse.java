@@ -52,10 +52,7 @@ final class Warehouse {
     return exists(name) ? TargetColumn.names(TargetColumn.of(session, name)) : List.of();
   }
 
-  /**
-   * Returns the first column's name, or empty if the table is being dropped. Works even after
-   * cancellation.
-   */
+  /** The first column's name; empty if the table is being dropped. Ignores cancellation. */
   String firstColumn(TableName name) throws SQLException {
     return rows("describe " + session.quote(name)).stream()
         .map(List::getFirst)
@@ -73,10 +70,7 @@ final class Warehouse {
         : rows("show create table " + session.quote(name)).getFirst().getFirst();
   }
 
-  /**
-   * Renames a table, even if the task is cancelled. The new name omits the catalog on Spark, whose
-   * syntax requires that.
-   */
+  /** Ignores cancellation. Spark's syntax allows no catalog in the new name. */
   void rename(TableName from, TableName to) throws SQLException {
     session.control(
         "alter table "

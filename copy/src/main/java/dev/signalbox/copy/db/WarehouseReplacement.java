@@ -28,8 +28,7 @@ final class WarehouseReplacement implements Replacement {
     this.session = session;
     this.warehouse = new Warehouse(session);
     this.target = target;
-    // Strip the leading underscore from the table names. A table may be stored as a directory, and
-    // Hadoop hides directories with such names.
+    // A table may be a directory, and Hadoop hides those that start with an underscore.
     String shared = Replacement.staging(target).table().substring(1);
     this.staging = target.sibling(STAGING_PREFIX.substring(1) + id);
     this.previous = target.sibling(shared + "_old");
@@ -65,8 +64,7 @@ final class WarehouseReplacement implements Replacement {
     }
     acquire();
     if (warehouse.exists(previous)) {
-      // A leftover backup table means that an earlier writer was killed. Drop the backup if that
-      // writer's new table is in place, and otherwise restore it.
+      // An earlier writer was killed. Restore its backup, unless its new table is in place.
       if (warehouse.exists(target)) {
         session.execute(drop(previous));
       } else {
@@ -77,7 +75,7 @@ final class WarehouseReplacement implements Replacement {
 
   private void acquire() throws SQLException {
     int unexplained = 0;
-    for (boolean told = false; ; told = true) {
+    for (boolean logged = false; ; logged = true) {
       claim = "until_" + (System.currentTimeMillis() + LOCK_MS) + "_" + id;
       try {
         session.execute("create table " + session.quote(lock) + " (" + claim + " bigint)");
@@ -92,7 +90,7 @@ final class WarehouseReplacement implements Replacement {
         if (!holder.isEmpty()
             && Long.parseLong(holder.split("_", -1)[1]) < System.currentTimeMillis()) {
           session.execute(drop(lock));
-        } else if (!told) {
+        } else if (!logged) {
           session.log(
               "Waiting for another writer of "
                   + target.table()

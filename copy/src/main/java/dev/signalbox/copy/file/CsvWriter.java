@@ -14,9 +14,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/**
- * Writes CSV that {@link TableFile} reads back: text is always quoted, and NULL is an empty field.
- */
+/** Writes CSV for {@link TableFile}: text is always quoted, and NULL is an empty field. */
 public final class CsvWriter implements Closeable {
   private final Writer out;
 

@@ -50,10 +50,7 @@ public final class ParquetFile {
     return path.replaceAll("[*?\\[]", "[$0]");
   }
 
-  /**
-   * Builds the query for the file's rows. Values that DuckDB's reader would change are corrected or
-   * rejected.
-   */
+  /** The query for the rows. It corrects or rejects values that DuckDB's reader would change. */
   public String query() throws SQLException, IOException {
     List<Part> parts = parts();
     TypedRows.requireDistinctNames(parts.stream().map(Part::name).toList());
@@ -117,10 +114,7 @@ public final class ParquetFile {
             .isEmpty();
   }
 
-  /**
-   * Reads the units of duration columns. Parquet has no such type, so Arrow stores integers and
-   * puts the unit in the metadata.
-   */
+  /** Parquet has no duration type, so Arrow stores integers, with the unit in the metadata. */
   private Map<String, String> durationUnits() throws SQLException, IOException {
     String encoded =
         duckDb.string(

@@ -22,10 +22,7 @@ import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Records each append within the append's transaction, so that a later attempt knows whether it has
- * committed.
- */
+/** Records an append in the same transaction, so a retry knows whether it has committed. */
 final class AppendLog {
   private static final String TABLE = "_signalbox_appends";
 

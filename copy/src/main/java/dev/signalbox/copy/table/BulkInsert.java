@@ -11,9 +11,7 @@ import java.sql.SQLException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Inserts {@link Cells} through a database's bulk path. The connection is busy until it is closed.
- */
+/** Inserts {@link Cells} by a database's bulk path, occupying the connection until closed. */
 public interface BulkInsert extends AutoCloseable {
   static BulkInsert open(Session session, TableName table, List<TargetColumn> columns)
       throws SQLException {
@@ -30,10 +28,7 @@ public interface BulkInsert extends AutoCloseable {
   /** Sends the last rows, and waits until the database has accepted all. */
   void finish() throws SQLException;
 
-  /**
-   * Releases the connection. If {@link #finish} was not called, the transaction must be rolled
-   * back.
-   */
+  /** Releases the connection. Without {@link #finish}, the transaction must be rolled back. */
   @Override
   void close() throws SQLException;
 

@@ -21,15 +21,9 @@ import java.util.StringJoiner;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Writes a table through a user-installed JDBC driver, with plain statements and without a
- * transaction.
- */
+/** Writes a table through a user-installed JDBC driver, without a transaction. */
 public final class DriverLoad implements BulkInsert {
-  /**
-   * The most values per INSERT, chosen to stay within SQL Server's limits of 2,100 parameters and
-   * 1,000 rows.
-   */
+  /** Keeps an INSERT within SQL Server's limits of 2,100 parameters and 1,000 rows. */
   private static final int BATCH_VALUES = 1_000;
 
   /** ClickHouse limits statements to 256 KiB. */
@@ -102,8 +96,7 @@ public final class DriverLoad implements BulkInsert {
     try {
       return TargetColumn.of(session, table);
     } catch (SQLException e) {
-      // Assume that the table is missing, because drivers have no common error for that. If it
-      // exists, creating it fails.
+      // Drivers have no common error for a missing table. If it exists, creating it fails.
       session.log(
           "Creating the table, because it cannot be read: "
               + session.database().failure(e, "").message().lines().findFirst().orElse(""));

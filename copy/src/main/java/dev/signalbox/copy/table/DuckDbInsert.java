@@ -133,7 +133,6 @@ final class DuckDbInsert implements BulkInsert {
     }
   }
 
-  /** The sign of an "infinity" or "-infinity" cell. */
   private static int sign(Object cell) {
     return cell.equals("-infinity") ? -1 : 1;
   }
@@ -163,9 +162,7 @@ final class DuckDbInsert implements BulkInsert {
     batchBytes = 0;
   }
 
-  /**
-   * Checks the cast in advance, because DuckDB's own error names neither the row nor the column.
-   */
+  /** Checks in advance, because DuckDB's own error names neither the row nor the column. */
   private void checkCast(TargetColumn column) throws SQLException {
     if (isAppendable(column) || !column.type().fields().isEmpty()) {
       return;

@@ -24,10 +24,7 @@ final class Merge {
   /** A SQLite expression for a timestamp's zone offset. {@code #} stands for the column. */
   private static final String OFFSET = "ltrim(substr(#, 20), '.0123456789')";
 
-  /**
-   * A SQLite expression that normalizes the usual spellings of a timestamp. SQLite's own functions
-   * would round the fraction.
-   */
+  /** Normalizes a timestamp's spelling. SQLite's own functions would round the fraction. */
   private static final String TIME =
       "coalesce(datetime(substr(#, 1, 19) || %1$s) || rtrim(rtrim(replace(substr(#, 20), %1$s, ''), '0'), '.'), #)"
           .formatted(OFFSET);
@@ -44,17 +41,10 @@ final class Merge {
   private final List<String> keys;
   private final List<String> others;
 
-  /**
-   * A normalizing expression for each key column that needs one, because SQLite treats differently
-   * formatted equal values as distinct.
-   */
+  /** Normalizing expressions by key column: SQLite tells spellings of one value apart. */
   private final Map<String, String> normalForms = new LinkedHashMap<>();
 
-  /**
-   * Prepares a merge.
-   *
-   * @param types for each column, its types in the source and in the table
-   */
+  /** {@code types} has each column's type in the source, and then in the table. */
   Merge(
       Session session,
       TableName target,
@@ -108,8 +98,7 @@ final class Merge {
     String clauses =
         " left join %s t on %s where t.%s is null"
             .formatted(table, matches, session.quote(keys.getFirst()));
-    // On MySQL, skip the INSERT if there are no new rows. It would fail if it omits a required
-    // column, even with nothing to insert.
+    // MySQL rejects an INSERT that omits a required column, even if there are no new rows.
     boolean needless =
         session.product() == Product.MYSQL
             && session

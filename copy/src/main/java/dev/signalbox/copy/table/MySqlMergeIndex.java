@@ -15,9 +15,7 @@ final class MySqlMergeIndex {
   /** InnoDB limits an index key to 3,072 bytes, and a character takes up to four. */
   private static final int KEY_CHARACTERS = 750;
 
-  /**
-   * Queries the longest index prefix of a text or binary column. Returns no row for other types.
-   */
+  /** The longest index prefix of a text or binary column; no row for other types. */
   private static final String PREFIX_LIMIT =
       """
       select if(data_type = 'tinytext', 63, character_maximum_length)

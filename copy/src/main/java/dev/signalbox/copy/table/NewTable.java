@@ -9,9 +9,7 @@ import java.io.IOException;
 import java.sql.SQLException;
 import java.util.List;
 
-/**
- * Creates a table for a fully read source, within a transaction or a database that the caller owns.
- */
+/** Creates a table for a fully read source, in the caller's transaction or database. */
 public final class NewTable {
   private NewTable() {}
 

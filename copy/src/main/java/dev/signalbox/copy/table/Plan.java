@@ -16,9 +16,7 @@ record Plan(Route route, List<String> statements, boolean needsAllRows, List<Str
     DIRECT,
     /** Writes into a staging table, which then takes the target's name. */
     SWAP,
-    /**
-     * Refills the target from a temporary table, so that PostgreSQL's readers wait only at the end.
-     */
+    /** Refills the target from a temporary table: PostgreSQL's readers wait only at the end. */
     REFILL,
     MERGE
   }

@@ -110,11 +110,7 @@ final class Planner {
     return (old != null && (old.marked() || old.plain())) ? old.columns() : List.of();
   }
 
-  /**
-   * Plans the load.
-   *
-   * @param unfit the table's columns that cannot hold all values
-   */
+  /** {@code unfit} names the table's columns that cannot hold all values. */
   Plan plan(List<SourceColumn> result, Set<String> unfit) {
     Route route = spec.mode() == Mode.MERGE ? Route.MERGE : Route.DIRECT;
     if (old != null) {
@@ -159,10 +155,7 @@ final class Planner {
     return "comment on table " + session.quote(table) + " is '" + ExistingTable.mark(target) + "'";
   }
 
-  /**
-   * Plans a replace by release 0.4's rule: a table without a key, an index or a trigger always gets
-   * the result's columns.
-   */
+  /** In release 0.4, a table without a key, index or trigger got the result's columns. */
   private Plan replaceAsRelease04(ExistingTable table, List<SourceColumn> result) {
     boolean untypedFile =
         spec.loads() && !spec.load().toLowerCase(Locale.ROOT).endsWith(".parquet");

@@ -41,10 +41,7 @@ public final class PostgresPipe {
   private final TableLoad load;
   private long rows;
 
-  /**
-   * Prepares a copy into {@code table}. Callers need not roll back after a failure, because closing
-   * the target's connection discards uncommitted rows.
-   */
+  /** A failure needs no rollback: closing the target's connection discards uncommitted rows. */
   public PostgresPipe(Session source, Session target, CopyOrder order, TableName table)
       throws SQLException {
     this.source = source;
@@ -63,13 +60,10 @@ public final class PostgresPipe {
     return session.database().connection().unwrap(PGConnection.class);
   }
 
-  /**
-   * Copies the query's rows. Returns false without running it if values need conversion or checks.
-   */
+  /** Copies the rows. Returns false, without running the query, if values must be decoded. */
   public boolean transfer(String query) throws SQLException, IOException {
     List<Column> result = describe(query);
-    // Columns named "values.*" set task outputs, so they must be decoded and cannot pass through as
-    // raw binary data.
+    // Columns named "values.*" set task outputs, so they must be decoded.
     if (result.isEmpty()
         || result.stream().anyMatch(column -> column.name().startsWith("values."))) {
       return false;
@@ -99,8 +93,7 @@ public final class PostgresPipe {
       load.close();
       return false;
     }
-    // Run COPY in an explicit transaction. Behind a connection pooler, the run's parameters are set
-    // on the connection only when a transaction begins.
+    // Behind a connection pooler, the run's parameters are set only when a transaction begins.
     source.control("begin");
     pump(
         "copy (select %s from (\n%s\n) q) to stdout (format binary)"
@@ -167,10 +160,7 @@ public final class PostgresPipe {
     };
   }
 
-  /**
-   * Returns a select expression whose binary form the target column stores without loss, if there
-   * is one.
-   */
+  /** A select expression whose binary form the target column stores without loss, if any. */
   private Optional<String> item(Column from, TargetColumn to) {
     String name = source.quote(from.name());
     String type = plain(to.typeName());

@@ -53,7 +53,6 @@ public interface RowSource {
     return "row " + row;
   }
 
-  /** The advice for the error message about a value that does not fit its column. */
   default String advice() {
     return "Cast it in the query, or change the table";
   }

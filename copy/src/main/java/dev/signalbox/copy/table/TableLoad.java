@@ -133,9 +133,7 @@ public final class TableLoad implements AutoCloseable {
     return planner.plan(columnsOf(rows, planner), Set.of()).equals(plan);
   }
 
-  /**
-   * Writes a fully read source, after checking which of the table's columns can hold its values.
-   */
+  /** Writes a fully read source, after checking which columns can hold its values. */
   public void writeComplete(RowSource rows) throws SQLException, IOException {
     Planner planner = begin();
     if (!isRepeat()) {
@@ -330,10 +328,7 @@ public final class TableLoad implements AutoCloseable {
     notes.addAll(lines);
   }
 
-  /**
-   * Commits, and returns the task outputs. If an earlier attempt has already appended, returns that
-   * attempt's outputs.
-   */
+  /** Commits and returns the task outputs, or an earlier attempt's if that already appended. */
   public Map<String, String> commit(Map<String, String> outputs) throws SQLException, IOException {
     if (isRepeat()) {
       session.log("An earlier attempt has appended its rows already, so this one adds none.");
@@ -401,8 +396,7 @@ public final class TableLoad implements AutoCloseable {
       if (session.product() == Product.MYSQL) {
         session.undo("rollback", ignored);
       }
-      // Drop the staging table only if the rollback has not failed. On MySQL, DROP TABLE would
-      // commit the open transaction.
+      // After a failed rollback, dropping the staging table would commit MySQL's transaction.
       if (ignored.getSuppressed().length == 0) {
         replacement.abort(ignored);
       }

@@ -88,9 +88,7 @@ public final class TypedRows implements RowSource, AutoCloseable {
     add(row, row);
   }
 
-  /**
-   * Stores a row of text, and infers the column types from its parsed values in {@code meanings}.
-   */
+  /** Stores a row of text, and infers the types from its parsed values in {@code meanings}. */
   public void add(List<Value> row, List<Value> meanings) {
     for (int i = 0; i < row.size(); i++) {
       profiles.get(i).add(meanings.get(i));

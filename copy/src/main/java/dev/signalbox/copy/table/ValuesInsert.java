@@ -22,10 +22,7 @@ final class ValuesInsert implements BulkInsert {
   /** The most values per INSERT, chosen to stay below SQLite's limit on bound parameters. */
   private static final int BATCH_VALUES = 16_000;
 
-  /**
-   * The size at which a batch is sent. It leaves room for one more row within a MySQL {@code
-   * max_allowed_packet} of 1 MiB.
-   */
+  /** Leaves room for one more row within a MySQL {@code max_allowed_packet} of 1 MiB. */
   private static final int BATCH_BYTES = 400_000;
 
   private static final int NUMBER_BYTES = 40;
@@ -104,10 +101,7 @@ final class ValuesInsert implements BulkInsert {
     return statement;
   }
 
-  /**
-   * Finds the failing row and column from MySQL's error, whose row number is relative to the
-   * statement.
-   */
+  /** Finds the failing row and column. MySQL's row number is relative to the statement. */
   private void locate(SQLException error) {
     Matcher place = REJECTED.matcher(String.valueOf(error.getMessage()));
     int column = place.matches() ? TargetColumn.names(columns).indexOf(place.group(2)) : -1;

@@ -78,10 +78,7 @@ public final class CopyTask implements Copy {
 
   private boolean tried;
 
-  /**
-   * A failure of the target while the query ran. It is reported afterwards, so that it is not
-   * blamed on the query.
-   */
+  /** A failure of the target, reported after the query so that the query is not blamed. */
   private @Nullable RejectedException failure;
 
   public CopyTask(Copy.Context context) {
@@ -95,8 +92,7 @@ public final class CopyTask implements Copy {
   public void check(Database database) throws RejectedException, InterruptedException {
     try {
       checkArtifact();
-      // Skip the early check for a DuckDB or SQLite target. Those always support transactions, and
-      // opening the file now could lock out the source.
+      // DuckDB and SQLite always have transactions, and opening one could lock out the source.
       if (embedded) {
         return;
       }
@@ -348,10 +344,7 @@ public final class CopyTask implements Copy {
     }
   }
 
-  /**
-   * Loads with the current reader, and falls back to release 0.4's reader for files that only that
-   * one accepts.
-   */
+  /** Falls back to release 0.4's reader for files that the current reader rejects. */
   private Map<String, String> loadByEitherRules(Map<String, String> outputs)
       throws SQLException, IOException, RejectedException, InterruptedException {
     try {

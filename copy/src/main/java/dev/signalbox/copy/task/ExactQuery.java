@@ -49,10 +49,7 @@ final class ExactQuery {
   private final String query;
   private final boolean offsets;
 
-  /**
-   * Whether to use release 0.4's rules, which copied money and SQLite's times as a query displays
-   * them.
-   */
+  /** Whether to copy money and SQLite's times as a query displays them, like release 0.4. */
   private final boolean old;
 
   /** The TIMESTAMP columns for which extra columns with epoch seconds are appended to the query. */
@@ -60,11 +57,7 @@ final class ExactQuery {
 
   private int moneyScale;
 
-  /**
-   * Prepares the query.
-   *
-   * @param offsets whether MySQL's TIMESTAMP values get their zone offset
-   */
+  /** With {@code offsets}, MySQL's TIMESTAMP values get their zone offset. */
   ExactQuery(Session source, String query, boolean offsets) throws SQLException {
     this.offsets = offsets;
     this.old = source.rules() == JobRules.V0_4;
@@ -126,11 +119,7 @@ final class ExactQuery {
     return ordered;
   }
 
-  /**
-   * Runs the query.
-   *
-   * @param withoutOutputs removes the task output columns from the result
-   */
+  /** {@code withoutOutputs} removes the task output columns from the result. */
   void run(UnaryOperator<Rows> withoutOutputs, Reader reader) throws SQLException, IOException {
     source.query(
         query,
@@ -230,10 +219,7 @@ final class ExactQuery {
     }
   }
 
-  /**
-   * Parses formatted money. Every locale shows all digits, with a minus sign or parentheses for a
-   * negative amount.
-   */
+  /** Parses money. Every locale shows all digits, and a minus or parentheses if negative. */
   private Value amount(String shown) {
     BigInteger units = new BigInteger(shown.replaceAll("[^0-9]", ""));
     boolean negative = shown.contains("-") || shown.contains("(") || shown.contains("\u2212");

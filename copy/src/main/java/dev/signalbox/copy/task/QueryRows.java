@@ -44,11 +44,7 @@ final class QueryRows implements RowSource {
   private boolean complete;
   private long passed;
 
-  /**
-   * Reads the first rows.
-   *
-   * @param hasQuery whether the user wrote the query, and so could cast a value
-   */
+  /** Reads the first rows. {@code hasQuery} means that the user wrote, and can edit, the SQL. */
   QueryRows(Session source, Rows rows, List<Origin> origins, TypedRows stored, boolean hasQuery)
       throws IOException {
     this.source = source;

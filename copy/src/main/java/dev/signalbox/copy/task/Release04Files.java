@@ -28,10 +28,7 @@ import org.jspecify.annotations.Nullable;
 final class Release04Files {
   private Release04Files() {}
 
-  /**
-   * Whether release 0.4 could run this load. CSV was its only text format, and it had no format
-   * options.
-   */
+  /** Whether release 0.4 could run this load: its only text format was CSV without options. */
   static boolean covers(CopyOrder order) {
     return order.rules().mayBeOld()
         && order.format().equals(FileFormat.NONE)

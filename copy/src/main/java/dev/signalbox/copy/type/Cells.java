@@ -52,10 +52,7 @@ public final class Cells {
     }
   }
 
-  /**
-   * Converts the cell to a JDBC parameter. Dates become text, because drivers would apply time
-   * zones to date objects.
-   */
+  /** A JDBC parameter. Dates become text, because drivers apply time zones to date objects. */
   public static Object parameter(Object cell, Product product) {
     boolean plain =
         cell instanceof Boolean

@@ -35,11 +35,7 @@ final class ConversionTable {
     Object apply(Value value, TargetType to);
   }
 
-  /**
-   * A conversion rule.
-   *
-   * @param condition text for the reference page on which values are stored, and how
-   */
+  /** A rule. {@code condition} says on the reference page which values are stored, and how. */
   record Entry(TargetKind to, List<SourceKind> from, Rule rule, String condition) {}
 
   static final List<Entry> ENTRIES =

@@ -15,19 +15,13 @@ import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
 
-/**
- * Reads the JSON text of lists, structs and maps. Numbers stay text, so that they keep their
- * digits.
- */
+/** Reads lists, structs and maps from JSON. Numbers stay text, to keep their digits. */
 final class NestedJson {
   private static final JsonFactory JSON = new JsonFactory();
 
   private NestedJson() {}
 
-  /**
-   * The elements of a list, the fields of a struct in the type's order, or each key and value of a
-   * map.
-   */
+  /** A list's elements, a struct's fields in the type's order, or each map key and its value. */
   static List<Value> items(String json, ColumnType type) {
     List<String> names = type.fields().stream().map(Field::name).toList();
     List<Value> items =
@@ -73,11 +67,7 @@ final class NestedJson {
         : text;
   }
 
-  /**
-   * Rejects text that is not one JSON value.
-   *
-   * @param doubles whether the database stores numbers as integers or doubles, as MySQL does
-   */
+  /** Requires one JSON value. With {@code doubles}, its numbers must fit a long or a double. */
   static void check(String json, boolean doubles) {
     try (JsonParser in = JSON.createParser(json)) {
       int values = 0;

@@ -27,8 +27,7 @@ final class NestedValues {
             : new StringJoiner(",", "{", "}");
     for (int i = 0; i < items.size(); i += id == TypeId.MAP ? 2 : 1) {
       Value item = items.get(i);
-      // A PostgreSQL array type allows any number of dimensions, so convert an inner list with the
-      // array's own type instead of its element type.
+      // A PostgreSQL array type allows any dimensions, so an inner list has the array's type.
       boolean dimension = to.product == Product.POSTGRES && item instanceof Value.Array;
       text.add(
           switch (id) {

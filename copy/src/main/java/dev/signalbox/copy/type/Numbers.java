@@ -133,8 +133,7 @@ final class Numbers {
     BigDecimal number = number(value);
     Unfit.unless(to.kind != TargetKind.DECIMAL || hasScale(number, to.scale), Unfit.ROUNDED);
     if (to.product == Product.SQLITE) {
-      // SQLite has no decimal type, so store a 64-bit integer if the value fits, or else a double
-      // if that keeps all digits.
+      // SQLite has no decimal type, so use a long, or else a double that keeps all digits.
       if (hasScale(number, 0) && number.toBigInteger().bitLength() < Long.SIZE) {
         return number.longValue();
       }

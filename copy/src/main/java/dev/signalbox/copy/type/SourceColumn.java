@@ -26,10 +26,7 @@ public record SourceColumn(
   /** Source-specific meaning of the values that their type does not capture. */
   public enum Origin {
     ORDINARY,
-    /**
-     * The values come from SQLite. It compares dates as text, so a copy into SQLite must preserve
-     * their exact text.
-     */
+    /** SQLite compares dates as text, so a copy into SQLite must preserve their exact text. */
     SQLITE,
     /** MySQL's TIMESTAMP: an instant, with the offset of the session that has read it. */
     SESSION_TIME,

@@ -8,10 +8,7 @@ import dev.signalbox.sql.split.Dialect;
 import java.util.UUID;
 import java.util.stream.Collectors;
 
-/**
- * The column types of new tables. Where a database has no type that keeps every value, it gets
- * text.
- */
+/** The column types of new tables. Text is used where no other type keeps every value. */
 public final class SqlTypes {
   private static final String TEXT = "TEXT";
 
@@ -160,8 +157,7 @@ public final class SqlTypes {
           case TIMESTAMP, TIMESTAMPTZ -> {
             boolean zoned = type.id() == TypeId.TIMESTAMPTZ;
             yield switch (dialect) {
-              // Use UTC, because DST in the server's zone would skip an hour of local times each
-              // year.
+              // DST in the server's zone would skip an hour of local times each year.
               case CLICKHOUSE -> "DateTime64(" + digits + ", 'UTC')";
               case SPARK -> zoned ? "TIMESTAMP" : "TIMESTAMP_NTZ";
               case HIVE -> "TIMESTAMP";

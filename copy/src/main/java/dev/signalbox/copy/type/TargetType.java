@@ -34,9 +34,7 @@ final class TargetType {
 
   final TargetKind kind;
 
-  /**
-   * The maximum length: in characters for text, bytes for binary values, and bits for bit strings.
-   */
+  /** The maximum length: characters of text, bytes of binary values, or bits of bit strings. */
   final int length;
 
   /** The digits after the point, of a decimal or of seconds. It may be negative for a decimal. */
@@ -127,8 +125,7 @@ final class TargetType {
       case UUID -> TargetKind.UUID;
       case JSON -> TargetKind.JSON;
       case LIST, STRUCT, MAP -> TargetKind.NESTED;
-      case ANY -> product == Product.SQLITE ? TargetKind.ANY : TargetKind.OTHER;
-      case OTHER -> product == Product.SQLITE ? TargetKind.ANY : TargetKind.OTHER;
+      case ANY, OTHER -> product == Product.SQLITE ? TargetKind.ANY : TargetKind.OTHER;
     };
   }
 
@@ -185,10 +182,7 @@ final class TargetType {
     return product == Product.SQLITE && type.id() != TypeId.VARCHAR && type.id() != TypeId.ANY;
   }
 
-  /**
-   * The conversion's target kind. It is ANY for a SQLite date, time, UUID or JSON value that is
-   * copied into SQLite, so that its text is preserved.
-   */
+  /** Returns ANY for a date, time, UUID or JSON from SQLite to SQLite, to preserve its text. */
   TargetKind kindFor(Origin origin) {
     boolean spelled =
         switch (kind) {

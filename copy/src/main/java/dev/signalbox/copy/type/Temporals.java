@@ -225,10 +225,7 @@ final class Temporals {
     return to.product == Product.DUCKDB ? words.toString() : iso;
   }
 
-  /**
-   * The index of the smallest unit that the column keeps. PostgreSQL's {@code interval hour to
-   * minute} drops the seconds.
-   */
+  /** The index of the column's smallest unit, as in {@code interval hour to minute}. */
   private static int lastField(TargetType to) {
     return IntStream.range(0, UNITS.size())
         .filter(unit -> to.product == Product.POSTGRES && to.declared.endsWith(UNITS.get(unit)))

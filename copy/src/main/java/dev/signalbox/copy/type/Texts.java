@@ -57,10 +57,7 @@ final class Texts {
     }
   }
 
-  /**
-   * Requires exact ENUM or SET labels. MySQL would take a number as a label's position, and ignore
-   * case.
-   */
+  /** Requires exact labels: MySQL would take a number as a position, and ignore case. */
   static Object label(Value value, TargetType to) {
     String text = of(value);
     List<String> given = List.of(text.split(",", -1));
@@ -110,10 +107,7 @@ final class Texts {
     return new BigDecimal(number);
   }
 
-  /**
-   * Converts a bit string. For MySQL it must have the column's exact length, because {@link #bits}
-   * would read a shorter one as a decimal number.
-   */
+  /** MySQL needs the exact length, because {@link #bits} reads a shorter string as decimal. */
   static Object bitString(Value value, TargetType to) {
     Unfit.unless(
         to.product != Product.MYSQL || of(value).length() == to.length,

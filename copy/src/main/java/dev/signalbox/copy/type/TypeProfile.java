@@ -147,8 +147,7 @@ public final class TypeProfile {
       return Optional.empty();
     }
     if (product == Product.SQLITE) {
-      // SQLite stores NUMERIC as a 64-bit integer (18 digits) or a double (15), so use it only if
-      // all values fit exactly.
+      // SQLite stores NUMERIC as a 64-bit integer (18 digits) or a double (15 digits).
       return Optional.of("NUMERIC").filter(_ -> wholeDigits + scale <= (scale == 0 ? 18 : 15));
     }
     boolean hasRoom = scale <= QUOTIENT_SCALE && wholeDigits <= DECIMAL_DIGITS - QUOTIENT_SCALE;

@@ -1,9 +1,6 @@
 package dev.signalbox.copy.type;
 
-/**
- * Thrown if a column cannot store a value exactly. The message completes a sentence about the
- * value.
- */
+/** A column cannot store a value exactly. The message completes a sentence about the value. */
 final class Unfit extends RuntimeException {
   static final String ROUNDED = "would be rounded";
   static final String OUT_OF_RANGE = "is out of range";

@@ -184,7 +184,6 @@ public final class ArmadaCommand extends ClientCommand {
         && jobs.values().stream().allMatch(job -> ENDS.contains(job.getState()));
   }
 
-  /** Prints the response's problem, unless it is the same as the previous one. */
   private void warn(ArmadaJobsAnswer answer) {
     if (!answer.getProblem().equals(problem)) {
       problem = answer.getProblem();

@@ -158,8 +158,7 @@ public final class BackupCommand extends BackupActions {
                   session.retryPeriod(),
                   TRANSFER_TIME,
                   stub -> download(session.link(), stub.getChannel(), request, partial));
-      // An incomplete backup must not replace an earlier one, which may hold the only copy of the
-      // missing data.
+      // An incomplete backup must not replace an earlier one, which may hold the missing data.
       boolean complete = summary.getFailuresCount() == 0;
       Path written =
           Files.move(

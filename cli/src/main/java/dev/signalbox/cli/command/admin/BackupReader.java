@@ -56,10 +56,7 @@ final class BackupReader {
     return started.waitFor();
   }
 
-  /**
-   * A private directory for decrypted data. It is deleted when this program ends, also after
-   * Ctrl-C.
-   */
+  /** Creates a private directory for decrypted data, deleted at exit, also after Ctrl-C. */
   Path temporaryDirectory(ProcessContext context) {
     Path parent = context.directory().resolve(context.variable("TMPDIR", "/var/tmp"));
     try {

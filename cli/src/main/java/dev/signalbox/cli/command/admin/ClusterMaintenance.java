@@ -17,8 +17,7 @@ record ClusterMaintenance(Session session) {
     DrainRequest request = DrainRequest.newBuilder().setId(id).build();
     ClusterInfo info = session.of(MaintenanceGrpc::newBlockingStub, stub -> stub.drain(request));
     int shown = 0;
-    // Also keep waiting while there is no leader, because the responding server's count of running
-    // tasks may then be too low.
+    // Without a leader, the responding server's count of running tasks may be too low.
     while (wait && (running(info, id) > 0 || !hasLeader(info))) {
       if (running(info, id) != shown) {
         shown = running(info, id);

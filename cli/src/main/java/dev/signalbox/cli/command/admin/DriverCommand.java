@@ -42,10 +42,7 @@ import picocli.CommandLine.Parameters;
       "  signalbox driver add trino"
     })
 public final class DriverCommand extends CommandGroup {
-  /**
-   * The name of a marker file in a driver's directory. It makes the process that runs SQL tasks
-   * load that driver's jars in isolation from other jars.
-   */
+  /** A marker file that makes SQL processes load its directory's jars in isolation. */
   private static final String ISOLATED = "isolated";
 
   public DriverCommand(ProcessContext context) {

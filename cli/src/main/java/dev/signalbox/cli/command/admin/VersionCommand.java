@@ -51,7 +51,7 @@ public final class VersionCommand extends ClientCommand {
 
   private ServerInfo serverInfo() {
     try (Session session = open()) {
-      return session.call(stub -> stub.getServerInfo(GetServerInfoRequest.getDefaultInstance()));
+      return session.serverInfo();
     }
   }
 }

@@ -32,7 +32,6 @@ public final class AuthCommand extends CommandGroup {
     super(context);
   }
 
-  /** The command with its nested groups. */
   public static CommandLine tree(ProcessContext context) {
     return new CommandLine(new AuthCommand(context))
         .addSubcommand(new InitCommand(context))

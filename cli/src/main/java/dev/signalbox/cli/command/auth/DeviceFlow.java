@@ -32,7 +32,7 @@ record DeviceFlow(
                 Cells.printable(login.getUrl()),
                 Cells.printable(login.getUserCode()),
                 Spans.text(leftMs)));
-    boolean told = false;
+    boolean notified = false;
     while (true) {
       pause.accept(intervalMs);
       leftMs -= intervalMs;
@@ -47,9 +47,9 @@ record DeviceFlow(
         if (e.exitCode() != ExitCode.UNREACHABLE || leftMs <= 0) {
           throw e;
         }
-        if (!told) {
+        if (!notified) {
           notices.accept(e.line() + "; still waiting");
-          told = true;
+          notified = true;
         }
         intervalMs += SLOW_DOWN_MS;
       }

@@ -84,8 +84,7 @@ final class InitCommand extends ClientCommand {
     Path dataDir = Session.dataDir(context, target);
     boolean started = remote.isEmpty() && AddressFile.alive(dataDir).isEmpty();
     if (started && Files.exists(dataDir.resolve("server.key"))) {
-      // Do not start the server here: without its configuration, it would apply the default
-      // retention and queues.
+      // Started here, without its configuration, it would apply the default retention and queues.
       throw CliException.usage(
           ErrorCode.AUTH_CONFLICT,
           dataDir

@@ -180,8 +180,7 @@ public final class LoginCommand extends HelpOption implements Callable<Integer> 
               SsoGrpc.getStartDeviceLoginMethod(), StartDeviceLoginRequest.getDefaultInstance()));
     } catch (CliException e) {
       if (e.getCause() != null && ClusterTrust.rejection(e.getCause()).isPresent()) {
-        // The server's certificate is not trusted. Fall back to a token login, which may still work
-        // because a token identifies the CA to trust.
+        // The certificate is not trusted. A token login may still work: a token names its CA.
         Session.say(process, "cannot check for single sign-on: " + e.line());
       } else if (!e.is(ErrorCode.SSO_NOT_CONFIGURED)) {
         throw e;

@@ -88,7 +88,6 @@ final class TokenCommand extends CommandGroup {
         target.call(context, AuthGrpc.getCreateTokenMethod(), request.build()), context, target);
   }
 
-  /** Builds the grants from the options {@code --role} and {@code --namespace}. */
   static List<Grant> grants(List<String> roles, @Nullable List<String> namespaces) {
     List<Grant> grants = new ArrayList<>();
     for (String role : roles) {

@@ -126,8 +126,7 @@ public final class DatasetCommand extends CommandGroup {
     var response = target.call(context, DatasetServiceGrpc.getUpdateMethod(), request);
     String jobs =
         response.getJobsCount() == 0 ? "no job" : DatasetText.names(response.getJobsList());
-    // Report a duplicate only if the user chose the request id. With a generated id, a duplicate
-    // can only be this command's own retry.
+    // With a generated request id, a duplicate can only be this command's own retry.
     boolean repeated = response.getExisting() && !options.requestId.isEmpty();
     target
         .printer(context)

@@ -35,20 +35,12 @@ import java.util.concurrent.TimeUnit;
 
 /** Checks a cluster from a client, as far as its servers and the caller's role allow. */
 final class ClusterCheck {
-  /**
-   * Added to the call's deadline, so that the server has time to report checks that timed out on it
-   * or on other servers.
-   */
+  /** Extends the call's deadline, so that the server can report checks that timed out. */
   private static final Duration DIAGNOSE_MARGIN = Duration.ofSeconds(15);
 
-  /**
-   * The results of the checks.
-   *
-   * @param reached whether any server has responded, even with an error
-   */
+  /** The checks' results, and whether any server has responded, even with an error. */
   record Result(List<Check> checks, boolean reached) {}
 
-  /** A server that has responded. */
   private record Contact(String address, boolean loopback, Channel channel) {}
 
   private final DirectChannels channels;

@@ -13,10 +13,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/**
- * Checks this machine by running the server program, because the CLI cannot parse a server
- * configuration.
- */
+/** Checks this machine by running the server program, which can parse its configuration. */
 final class MachineProcess {
   private static final Duration START_TIME = Duration.ofSeconds(60);
 
@@ -49,8 +46,7 @@ final class MachineProcess {
         .execute(() -> process.toHandle().destroyForcibly());
     process.getOutputStream().close();
     try (BufferedReader out = process.inputReader(StandardCharsets.UTF_8)) {
-      // Select the result lines by their prefix, because JVM options may make the process print
-      // other lines too.
+      // JVM options may make the process print other lines too.
       List<String> results =
           out.lines().filter(line -> line.startsWith(Checks.RESULT_PREFIX)).toList();
       int code = process.waitFor();

@@ -7,7 +7,8 @@ import java.nio.file.Path;
 import java.util.function.Consumer;
 
 /**
- * Converts the jobs of other schedulers to job files. Invalid input throws a {@code CliException}.
+ * Converts other schedulers' jobs to job files. The commands return their exit code. Invalid input
+ * throws a {@code CliException}.
  */
 public interface ImportExtension {
   /** The directory in a git sync's checkout that gets the job files. */
@@ -22,20 +23,15 @@ public interface ImportExtension {
    */
   record SyncSettings(String python, String version, String start, boolean acceptProblems) {}
 
-  /** Runs {@code signalbox import crontab}, and returns its exit code. */
   int crontab(ProcessContext context, String file, String format, Path directory);
 
-  /** Runs {@code signalbox import optimus}, and returns its exit code. */
   int optimus(ProcessContext context, String project, String into, String plugins, String start);
 
-  /** Runs {@code signalbox import airflow}, and returns its exit code. */
   int airflow(
       ProcessContext context, AirflowOptions options, String namespace, TargetOptions target)
       throws InterruptedException;
 
-  /**
-   * Writes the job files for a commit's DAGs into its checkout, which is the context's directory.
-   */
+  /** Writes the job files for a commit's DAGs into its checkout, the context's directory. */
   void airflowCommit(
       ProcessContext context,
       SyncSettings settings,

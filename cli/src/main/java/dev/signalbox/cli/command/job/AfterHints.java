@@ -20,9 +20,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/**
- * Finds scheduled jobs that read a table which another job writes, but do not wait for that job.
- */
+/** Finds scheduled jobs that read another job's table without waiting for that job. */
 final class AfterHints {
 
   private final Map<String, Good> jobs = new TreeMap<>();
@@ -33,7 +31,6 @@ final class AfterHints {
     }
   }
 
-  /** Returns a hint for each undeclared dependency. */
   List<String> hints() {
     if (jobs.size() < 2) {
       return List.of();

@@ -20,10 +20,8 @@ final class JobExport {
   private JobExport() {}
 
   /**
-   * Writes a job's document. A job with assets gets its own directory, because other jobs may have
-   * assets of the same name.
-   *
-   * @return the job file
+   * Writes a job's document and returns the job file. A job with assets gets its own directory,
+   * because other jobs may have assets of the same name.
    */
   static Path write(Session session, Path to, String job, JobDocument document) throws IOException {
     Path place = to.resolve(JobFile.fileName(job));

@@ -28,7 +28,6 @@ final class JobPausing {
   @Mixin private JobFilter filter = new JobFilter();
   @Mixin private NamespaceOption namespace = new NamespaceOption();
 
-  /** Sends the request for each selected job. */
   void send(ProcessContext context, TargetOptions target, PauseJobRequest.Builder request) {
     if (names.isEmpty() != (all || filter.isGiven())) {
       throw CliException.usage(
@@ -49,8 +48,7 @@ final class JobPausing {
 
   private List<String> named(ProcessContext context, Session session) {
     List<String> jobs = names.stream().map(name -> namespace.job(context, name)).toList();
-    // Check that the later jobs exist, so that a mistyped name fails before the first job is paused
-    // or resumed.
+    // A mistyped name must fail before the first job is paused or resumed.
     for (String job : jobs.subList(1, jobs.size())) {
       session.call(JobServiceGrpc.getGetMethod(), GetJobRequest.newBuilder().setJob(job).build());
     }

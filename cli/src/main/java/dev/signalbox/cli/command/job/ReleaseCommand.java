@@ -15,9 +15,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/**
- * {@code signalbox job release}: starts a job's runs that are waiting for data from a failed run.
- */
+/** {@code signalbox job release}: starts runs that wait for data from a failed run. */
 @Command(
     name = "release",
     sortOptions = false,

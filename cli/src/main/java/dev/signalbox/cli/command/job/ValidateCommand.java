@@ -70,10 +70,7 @@ import picocli.CommandLine.Parameters;
       "  signalbox validate --graph report.sql"
     })
 public final class ValidateCommand implements Callable<Integer> {
-  /**
-   * The size limit for a SQL file to validate. It is higher than the limit for running a program,
-   * because splitting a file into statements is cheap.
-   */
+  /** Higher than the limit for running a program, because splitting it is cheap. */
   private static final int SQL_BYTES_MAX = 64 * 1024 * 1024;
 
   private final ProcessContext context;
@@ -237,7 +234,6 @@ public final class ValidateCommand implements Callable<Integer> {
     return JsonNodeFactory.instance.objectNode().put("file", input.shownName());
   }
 
-  /** Adds the keys {@code valid} and {@code problems}. */
   static ObjectNode verdict(ObjectNode json, List<Problem> problems) {
     ArrayNode list = json.put("valid", problems.isEmpty()).putArray("problems");
     for (Problem problem : problems) {

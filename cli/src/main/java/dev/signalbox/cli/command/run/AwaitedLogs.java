@@ -14,7 +14,7 @@ import dev.signalbox.cli.text.Times;
 record AwaitedLogs(Session session, Screen screen) {
   void print(String runId) {
     try {
-      print(get(runId));
+      print(session.getRun(runId));
     } catch (CliException e) {
       screen.errLine("signalbox: cannot show the logs of the separate runs: " + e.line());
     }
@@ -26,7 +26,7 @@ record AwaitedLogs(Session session, Screen screen) {
       // Skip nested jobs, which have no attempts, and tasks with "wait: false", which end before
       // the run that they started.
       if (task.getKind().equals("job") && task.getAttemptsCount() > 0 && !id.isEmpty()) {
-        Run other = get(id);
+        Run other = session.getRun(id);
         var ended = Times.instant(task.getAttemptsList().getLast().getEndTime());
         if (other.hasEndTime() && !Times.instant(other.getEndTime()).isAfter(ended)) {
           screen.errLine("signalbox: %s ran %s %s".formatted(task.getName(), id, other.getName()));
@@ -47,7 +47,5 @@ record AwaitedLogs(Session session, Screen screen) {
         });
   }
 
-  private Run get(String id) {
-    return session.call(stub -> stub.get(GetRequest.newBuilder().setRun(id).build()));
-  }
+
 }

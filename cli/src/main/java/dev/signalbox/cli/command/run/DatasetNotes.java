@@ -17,10 +17,7 @@ import java.util.Optional;
 
 /** Fetches dataset details for the description of a run or job. An older server returns none. */
 record DatasetNotes(Session session) {
-  /**
-   * Describes the dataset updates that started the run and, if the run failed, the downstream work
-   * that is blocked as a result.
-   */
+  /** Describes the updates that started the run, and the work that its failure blocks. */
   String ofRun(String run) {
     return ask(
             DatasetServiceGrpc.getGetRunDatasetsMethod(),

@@ -190,8 +190,7 @@ public final class DebugCommand extends SingleRunCommand {
               .inheritIO();
       builder.environment().putAll(PythonTool.withActiveInterpreter(context));
       builder.environment().putAll(variables(inputs));
-      // The task's SIGNALBOX_PYTHON_CACHE is a path on the worker, so replace it with this
-      // machine's value, if any.
+      // The task's value is a path on the worker, so use this machine's value, if any.
       builder
           .environment()
           .compute("SIGNALBOX_PYTHON_CACHE", (name, _) -> context.environment().get(name));
@@ -208,10 +207,7 @@ public final class DebugCommand extends SingleRunCommand {
     }
   }
 
-  /**
-   * Writes a script that runs the task from an IDE. It uses the IDE's interpreter instead of the
-   * task's Python environment.
-   */
+  /** Writes a script that runs the task with an IDE's interpreter, not the task's own. */
   private int write(TaskInputs inputs, Path directory, Path file) throws IOException {
     Map<String, String> variables = variables(inputs);
     variables.put("SIGNALBOX_VALUES", "/dev/stdout");

@@ -67,8 +67,8 @@ public final class DiffCommand extends ClientCommand {
   @Override
   public Integer call() {
     try (Session session = open()) {
-      Run first = run(session, left);
-      Run second = run(session, right);
+      Run first = session.getRun(namespace.run(context, left));
+      Run second = session.getRun(namespace.run(context, right));
       List<Difference> compared = RunDifferences.compare(first, second);
       List<Difference> shown = compared.stream().filter(d -> all || !d.equal()).toList();
       List<String> files = files(session, first, second);
@@ -106,10 +106,7 @@ public final class DiffCommand extends ClientCommand {
         : files.stream().map(Cells::printable).collect(Collectors.joining("\n", "\n", "\n"));
   }
 
-  private Run run(Session session, String which) {
-    GetRequest request = GetRequest.newBuilder().setRun(namespace.run(context, which)).build();
-    return session.call(stub -> stub.get(request));
-  }
+
 
   private String table(Run first, Run second, List<Difference> shown) {
     Terminal terminal = context.terminal();

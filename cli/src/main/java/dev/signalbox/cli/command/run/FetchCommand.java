@@ -32,10 +32,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/**
- * {@code signalbox fetch}: prints a run's state changes and output from the position that a run
- * token encodes.
- */
+/** {@code signalbox fetch}: prints a run's state changes and output since a token. */
 @Command(
     name = "fetch",
     customSynopsis = "signalbox fetch [OPTIONS] TOKEN",

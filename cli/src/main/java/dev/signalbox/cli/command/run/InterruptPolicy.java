@@ -12,7 +12,6 @@ import java.time.Duration;
 final class InterruptPolicy {
   static final Duration DETACH_AFTER = Duration.ofSeconds(2);
 
-  /** The actions that Ctrl-C can trigger. */
   interface Actions {
     void say(String text);
 

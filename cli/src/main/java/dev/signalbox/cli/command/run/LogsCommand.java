@@ -51,18 +51,12 @@ import picocli.CommandLine.Parameters;
       "  signalbox logs -f r42                    stream until the run finishes"
     })
 public final class LogsCommand extends SingleRunCommand {
-  /**
-   * The stream's deadline is long because logs can be large. A lost connection is detected
-   * separately.
-   */
+  /** The stream's deadline. Logs can be large, and a lost connection is detected separately. */
   private static final Duration COPY_TIME = Duration.ofDays(7);
 
   private static final int HEARTBEAT_SECONDS = 10;
 
-  /**
-   * The heartbeat interval to request after the log stream was disconnected. It is short in case a
-   * proxy's idle timeout caused the disconnect.
-   */
+  /** Requested after a disconnect, in case a proxy's idle timeout caused it. */
   private static final int SHORT_HEARTBEAT_SECONDS = 2;
 
   /** Shell completion candidates. */

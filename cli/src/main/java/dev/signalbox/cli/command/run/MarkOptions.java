@@ -29,11 +29,7 @@ final class MarkOptions {
   @Mixin private RunFilters filters = new RunFilters();
   @Mixin private TargetOptions target = new TargetOptions();
 
-  /**
-   * Marks the task, and returns the exit code.
-   *
-   * @param words a run and a task, or only the task if filters are given
-   */
+  /** Returns the exit code. {@code words} are a run and a task, or with filters only a task. */
   int mark(ProcessContext context, List<String> words, String state) {
     if (words.size() > 2) {
       throw CliException.usage(
@@ -65,13 +61,13 @@ final class MarkOptions {
 
   private void send(ProcessContext context, Session session, MarkRequest request) {
     Run marked = session.call(stub -> stub.mark(request));
-    String said =
+    String message =
         marked.getId()
             + "/"
             + request.getTask()
             + " is "
             + request.getState().toLowerCase(Locale.ROOT);
-    target.printer(context).document(marked, () -> said + "\n");
+    target.printer(context).document(marked, () -> message + "\n");
     List<String> overtaken = overtaken(marked, request.getTask());
     if (!overtaken.isEmpty()) {
       context

@@ -126,10 +126,7 @@ public final class RetryCommand extends ClientCommand {
     }
   }
 
-  /**
-   * Retries each unsuccessful run that matches the filters, unless it was already retried, repaired
-   * or superseded.
-   */
+  /** Retries the matching unsuccessful runs, unless already retried, repaired or superseded. */
   private int all(Session session) {
     List<Run> known = filters.find(context, session);
     // In a chain of retries, only the newest run is retried.

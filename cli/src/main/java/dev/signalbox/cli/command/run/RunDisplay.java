@@ -37,11 +37,7 @@ final class RunDisplay {
   private final ResultShape shape;
   private final boolean quiet;
 
-  /**
-   * Creates a display.
-   *
-   * @param quiet whether to show only failures
-   */
+  /** With {@code quiet}, only failures are shown. */
   RunDisplay(
       ProcessContext context, Session session, boolean json, ResultShape shape, boolean quiet) {
     this.context = context;
@@ -55,10 +51,10 @@ final class RunDisplay {
   int run(RunRequest request) {
     long startedAt = System.nanoTime();
     Job accepted = session.submit(request);
-    Run started = run(session, request, accepted);
+    Run started = submittedRun(request, accepted);
     JobSpec spec = withoutBypassed(started);
     if (quiet) {
-      return quietly(session, spec, accepted);
+      return quietly(spec, accepted);
     }
     Screen screen = json ? Screen.plain(context.terminal()) : Screen.live(context.terminal());
     String version = started.getJobVersion() == 0 ? "" : " version " + started.getJobVersion();
@@ -126,21 +122,17 @@ final class RunDisplay {
         .build();
   }
 
-  /**
-   * Returns the submitted run. For a job file or a registered job, the spec is fetched from the
-   * server.
-   */
-  private static Run run(Session session, RunRequest request, Job accepted) {
+  /** Returns the submitted run, fetching it from the server if the request has no spec. */
+  private Run submittedRun(RunRequest request, Job accepted) {
     if (!request.hasSpec()) {
-      GetRequest run = GetRequest.newBuilder().setRun(accepted.getId()).build();
-      return session.call(stub -> stub.get(run));
+      return session.getRun(accepted.getId());
     }
     JobSpec job = request.getSpec();
     String name = request.getName().isEmpty() ? job.getName() : request.getName();
     return Run.newBuilder().setSpec(job.toBuilder().setName(name)).build();
   }
 
-  private int quietly(Session session, JobSpec spec, Job accepted) {
+  private int quietly(JobSpec spec, Job accepted) {
     RunFollowing.Ended ended =
         new RunFollowing(context, session, accepted, new SilentView()).follow(spec);
     if (ended.exitCode() != ExitCode.SUCCEEDED) {

@@ -24,10 +24,7 @@ import java.util.TreeMap;
 public final class RunFiles {
   private RunFiles() {}
 
-  /**
-   * Returns the assets for a diff. A large file is represented by one line that changes whenever
-   * its archive does.
-   */
+  /** Returns the assets for a diff. A large file is one line that changes with its archive. */
   public static Map<String, byte[]> of(Session session, String run) {
     Map<String, byte[]> files = new TreeMap<>();
     assets(session, run).forEach((name, asset) -> files.put(name, content(asset)));

@@ -43,11 +43,7 @@ final class RunFilters {
 
   @Mixin private NamespaceOption namespace = new NamespaceOption();
 
-  /**
-   * Returns whether any filter is set.
-   *
-   * @param run the RUN argument, or empty
-   */
+  /** Whether any filter is set. Rejects both or neither of filters and a RUN argument. */
   boolean given(String run) {
     boolean any = name != null || queue != null || since != null;
     if (any == !run.isEmpty()) {

@@ -30,7 +30,7 @@ final class RunFollowing implements InterruptPolicy.Actions {
   private final Job job;
   private final FollowView view;
   private final Follower follower;
-  private long leaving;
+  private long exitRequests;
 
   RunFollowing(ProcessContext context, Session session, Job job, FollowView view) {
     this.context = context;
@@ -71,7 +71,7 @@ final class RunFollowing implements InterruptPolicy.Actions {
 
   Ended follow(JobSpec spec) {
     Duration cancelTime = grace(spec).plus(BEYOND_GRACE);
-    InterruptPolicy policy = new InterruptPolicy(isOurs(spec), cancelTime, this);
+    InterruptPolicy policy = new InterruptPolicy(cancelsOnFirstInterrupt(spec), cancelTime, this);
     Interrupts.onInterrupt(policy::interrupt);
     JobStatus status;
     try (var _ =
@@ -84,11 +84,7 @@ final class RunFollowing implements InterruptPolicy.Actions {
     return new Ended(status, policy.interrupted());
   }
 
-  /**
-   * Whether the first Ctrl-C should cancel the run instead of detaching from it. That applies if
-   * the run is on the local server, or reads this command's standard input.
-   */
-  private boolean isOurs(JobSpec spec) {
+  private boolean cancelsOnFirstInterrupt(JobSpec spec) {
     return session.isLocal() || spec.getTasksList().stream().anyMatch(TaskSpec::getInput);
   }
 
@@ -131,24 +127,24 @@ final class RunFollowing implements InterruptPolicy.Actions {
 
   @Override
   public void exitAfter(Duration time) {
-    long mine = nextLeaving();
+    long mine = nextExitRequest();
     Thread.ofPlatform()
         .daemon()
         .name("leave")
         .start(
             () -> {
-              if (slept(time) && latestLeaving() == mine) {
+              if (slept(time) && latestExitRequest() == mine) {
                 leave();
               }
             });
   }
 
-  private synchronized long nextLeaving() {
-    return ++leaving;
+  private synchronized long nextExitRequest() {
+    return ++exitRequests;
   }
 
-  private synchronized long latestLeaving() {
-    return leaving;
+  private synchronized long latestExitRequest() {
+    return exitRequests;
   }
 
   private static boolean slept(Duration time) {

@@ -51,8 +51,7 @@ public final class SubmitCommand extends ClientCommand {
       Job accepted = session.submit(request);
       target.printer(context).document(accepted, () -> accepted.getToken() + "\n");
       context.terminal().printErr(RetryText.warnings(accepted.getWarningsList()));
-      // Showing the run's data interval needs another server call, which may wait for a failover.
-      // It therefore comes after the run's token has been printed.
+      // The token is printed first, because this call may wait for a failover.
       if (!request.hasSpec() && !target.json) {
         WindowNotice.show(session, request, accepted);
       }

@@ -22,11 +22,7 @@ public final class TaskInput {
     this.run = run;
   }
 
-  /**
-   * Sends bytes.
-   *
-   * @return false if the task reads no more
-   */
+  /** Returns false if the task reads no more input. */
   public synchronized boolean send(byte[] bytes, int count) {
     long end = offset + count;
     while (offset < end && !closed) {
@@ -37,7 +33,6 @@ public final class TaskInput {
     return !closed;
   }
 
-  /** Signals the end of the input. */
   public synchronized void end() {
     while (!closed) {
       send(InputRequest.newBuilder().setEnd(true));

@@ -103,8 +103,7 @@ public final class WhyCommand extends SingleRunCommand {
           .document(waiting.build(), () -> name + " has no runs\n" + lines(waits));
       return;
     }
-    // For a job name, PENDING may describe the next scheduled run. That run does not exist yet, so
-    // do not fetch its dataset details.
+    // For a job name, PENDING may describe the next scheduled run, which does not exist yet.
     boolean upcoming = isJob && why.getStatus().getCode() == JobStatus.Code.PENDING;
     target
         .printer(context)
@@ -113,9 +112,7 @@ public final class WhyCommand extends SingleRunCommand {
             () -> text(name, why) + lines(waits) + (upcoming ? "" : notes.ofRun(name)));
   }
 
-  /**
-   * Keeps the reasons that block the task or the whole run. Without any, reports the task's state.
-   */
+  /** Keeps the reasons that block the task or the whole run, or else reports its state. */
   private WhyResponse ofTask(WhyResponse why, Run whole) {
     List<String> names = whole.getTasksList().stream().map(Task::getName).toList();
     if (!names.contains(task)) {

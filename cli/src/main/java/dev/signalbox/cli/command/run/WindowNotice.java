@@ -33,12 +33,10 @@ final class WindowNotice {
   }
 
   static void show(Session session, RunRequest request, Job accepted) {
-    GetRequest get = GetRequest.newBuilder().setRun(accepted.getId()).build();
     try {
-      of(request, session.call(stub -> stub.get(get))).ifPresent(session.link()::notice);
+      of(request, session.getRun(accepted.getId())).ifPresent(session.link()::notice);
     } catch (CliException e) {
-      // The run is already submitted, so failing to fetch its data interval must not fail the
-      // command.
+      // The run is already submitted, so this must not fail the command.
       session.link().notice("see the run's parameters with: signalbox status " + accepted.getId());
     }
   }

@@ -21,9 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A run that reads SQL statements as its input. Sends the statements and receives their results.
- */
+/** Sends SQL statements to a run as its input, and receives their results. */
 final class InteractiveRun implements FollowView {
 
   /** A statement that has not ended yet. */
@@ -37,11 +35,7 @@ final class InteractiveRun implements FollowView {
   private final CompletableFuture<String> over = new CompletableFuture<>();
   private FetchResponse.Builder unshown = FetchResponse.newBuilder();
 
-  /**
-   * Starts following the run.
-   *
-   * @param rest shows output that arrives while no statement is running
-   */
+  /** Starts following the run. {@code rest} shows output that arrives between statements. */
   InteractiveRun(Session session, Job job, FollowView rest) {
     this.session = session;
     this.rest = rest;

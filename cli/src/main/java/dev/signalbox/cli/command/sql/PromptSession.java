@@ -57,8 +57,7 @@ final class PromptSession implements SqlRunner, AutoCloseable {
           try {
             open();
           } catch (CliException e) {
-            // Ignored: the user's first statement tries to open the session again, and reports the
-            // error if it persists.
+            // The first statement tries again, and reports the error if it persists.
             return;
           }
         });
@@ -141,8 +140,7 @@ final class PromptSession implements SqlRunner, AutoCloseable {
       }
       return succeeded.join() ? rows.all : List.of();
     } catch (CliException e) {
-      // This internal query must print nothing. If the error persists, the user's next statement
-      // reports it.
+      // An internal query prints nothing. The user's next statement reports a lasting error.
       return List.of();
     }
   }
@@ -155,8 +153,7 @@ final class PromptSession implements SqlRunner, AutoCloseable {
     if (now == null) {
       return;
     }
-    // Call the server from another thread, so that the signal handler stays free for a second
-    // Ctrl-C.
+    // Use another thread, so that the signal handler stays free for a second Ctrl-C.
     Thread.startVirtualThread(
         () -> {
           try {

@@ -109,7 +109,7 @@ public final class SqlCommand extends ClientCommand {
       throw CliException.usage(ErrorCode.CLI_USAGE, "-e cannot be combined with -f");
     }
     ResultShape shape = output.shape(false);
-    Dialect spoken = dialect();
+    Dialect sqlDialect = dialect();
     var where = new SqlRuns.Where(namespace.job(context, "sql"), datasource, intoDatasource);
     Optional<String> program = program();
     if (program.isEmpty() && !intoDatasource.isEmpty()) {
@@ -118,13 +118,13 @@ public final class SqlCommand extends ClientCommand {
           "--into-datasource requires -e, -f or a program on standard input");
     }
     try (Session session = open()) {
-      ResultShape itsShape = shape.of(datasource);
+      ResultShape sourceShape = shape.of(datasource);
       if (program.isPresent()) {
-        return once(new SqlRuns(context, session, where, itsShape), program.get());
+        return once(new SqlRuns(context, session, where, sourceShape), program.get());
       }
-      try (var typed = new PromptSession(context, session, where, itsShape)) {
-        typed.begin();
-        prompt(typed, spoken);
+      try (var promptSession = new PromptSession(context, session, where, sourceShape)) {
+        promptSession.begin();
+        prompt(promptSession, sqlDialect);
       }
       return ExitCode.SUCCEEDED;
     }
@@ -135,8 +135,8 @@ public final class SqlCommand extends ClientCommand {
     if (!statements.isEmpty()) {
       return Optional.of(String.join("\n;\n", statements));
     }
-    boolean people = TtyCheck.isTerminal(0) && TtyCheck.isTerminal(1);
-    return file == null && people
+    boolean interactive = TtyCheck.isTerminal(0) && TtyCheck.isTerminal(1);
+    return file == null && interactive
         ? Optional.empty()
         : Optional.of(InputFile.read(context, file).text());
   }
@@ -152,20 +152,17 @@ public final class SqlCommand extends ClientCommand {
     return interrupted[0] ? ExitCode.INTERRUPTED : code;
   }
 
-  private void prompt(PromptSession typed, Dialect spoken) {
+  private void prompt(PromptSession promptSession, Dialect sqlDialect) {
     String name = Datasource.isUrl(datasource) ? Datasource.kind(datasource) : datasource;
     try {
-      SqlShell.onThisTerminal(typed, spoken, name, history());
+      SqlShell.onThisTerminal(promptSession, sqlDialect, name, history());
     } catch (IOException e) {
       throw CliException.usage(
           ErrorCode.CLI_INVALID_VALUE, "this terminal cannot be used: " + e.getMessage());
     }
   }
 
-  /**
-   * Returns the history file in the local data directory. Only its owner can read it, because
-   * statements may contain secrets.
-   */
+  /** Creates the history file, for its owner only, because statements may contain secrets. */
   private Optional<Path> history() {
     Path directory = Session.dataDir(context, target);
     Path path = directory.resolve("sql_history");

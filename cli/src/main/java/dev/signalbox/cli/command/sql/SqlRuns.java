@@ -48,7 +48,6 @@ final class SqlRuns {
     this.shape = shape;
   }
 
-  /** Runs a program, shows its results, and returns its final status. */
   JobStatus status(String program) {
     Screen screen = Screen.plain(context.terminal());
     ErrorWatch view = new ErrorWatch(new ResultView(screen, shape));
@@ -98,8 +97,7 @@ final class SqlRuns {
     }
     CancelRequest request =
         CancelRequest.newBuilder().setRun(running).setReason("interrupted by Ctrl-C").build();
-    // Call the server from another thread, so that the signal handler stays free for a second
-    // Ctrl-C.
+    // Use another thread, so that the signal handler stays free for a second Ctrl-C.
     Thread.startVirtualThread(
         () -> {
           try {
@@ -134,10 +132,7 @@ final class SqlRuns {
     return request;
   }
 
-  /**
-   * The run's full job name, its data source, and the data source for trained models if that
-   * differs.
-   */
+  /** The run's full job name, its data source, and the one for trained models if different. */
   record Where(String job, String datasource, String intoDatasource) {}
 
   /** A view that records whether it has shown a statement's error. */

@@ -19,10 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/**
- * Runs git for the task that deploys jobs from a repository. Credentials reach git through its
- * environment and files.
- */
+/** Runs git for a {@link SyncTask}. Credentials reach git through its environment and files. */
 final class GitRemote {
   static final String TOKEN = "SYNC_TOKEN";
   static final String USERNAME = "SYNC_USERNAME";
@@ -125,10 +122,7 @@ final class GitRemote {
             + "; set --ref to one, or to a commit's full hash");
   }
 
-  /**
-   * Checks out the ref and returns its commit. That commit is newer than {@code head.commit()} if
-   * there was a push since the ref was resolved.
-   */
+  /** Checks out the ref and returns its commit, which after a push is newer than the head's. */
   String checkOut(Head head, Path into) throws IOException, InterruptedException {
     if (!GitSync.isCommit(head.commit())) {
       throw failed("SHA-256 repositories are not supported");
@@ -146,10 +140,7 @@ final class GitRemote {
     return Bounds.cut(text.replaceAll("\\p{Cntrl}", " ").strip(), GitSource.TEXT_CHARS_MAX);
   }
 
-  /**
-   * Runs git without the machine's configuration, whose filters could change files. Only remote
-   * access needs that configuration.
-   */
+  /** Runs git without the machine's configuration, whose filters could change files. */
   private String local(String... arguments) throws IOException, InterruptedException {
     return git(WITHOUT_CONFIGURATION, arguments);
   }

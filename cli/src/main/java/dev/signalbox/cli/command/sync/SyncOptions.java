@@ -206,7 +206,6 @@ public final class SyncOptions {
     return text + "    reads-vars: \"*\"\n";
   }
 
-  /** The names of the secrets that the sync needs. */
   List<String> secrets() {
     return Stream.of(token, key).filter(secret -> !secret.isEmpty()).toList();
   }

@@ -49,7 +49,7 @@ public record SyncRun(ProcessContext context, Session session, String job) imple
     notice("syncing in run " + started.getId() + " of the job " + job);
     JobStatus status = new Follower(session.link(), this, started.getToken()).follow();
     Run run =
-        session.call(stub -> stub.get(GetRequest.newBuilder().setRun(started.getId()).build()));
+        session.getRun(started.getId());
     int code = Outcomes.exitCode(status);
     printer.document(
         run, () -> code == ExitCode.SUCCEEDED ? changes(run.getTasks(0).getValuesMap()) : "");
@@ -105,10 +105,7 @@ public record SyncRun(ProcessContext context, Session session, String job) imple
     }
   }
 
-  /**
-   * Checks that the secret exists. The error omits the name, because a token passed by mistake in
-   * place of the name must be neither stored nor shown.
-   */
+  /** The error omits the name, which may be a token that was passed by mistake. */
   private void requireSecret(String name) {
     if (!secretNames().contains(name)) {
       throw SyncTask.invalid(

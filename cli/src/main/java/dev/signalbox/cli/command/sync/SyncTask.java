@@ -27,10 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/**
- * The task that deploys jobs from git. It packages a commit's jobs for the server to apply, and
- * calls no API.
- */
+/** The task of a git sync. It packages a commit's jobs for the server, and calls no API. */
 public record SyncTask(ProcessContext context, GitSync sync) {
   /** The environment variable with the commit and path that the last successful run applied. */
   static final String APPLIED = "SYNC_APPLIED";
@@ -43,10 +40,7 @@ public record SyncTask(ProcessContext context, GitSync sync) {
   static final String AIRFLOW_VERSION = "SYNC_AIRFLOW_VERSION";
   static final String ACCEPT_PROBLEMS = "SYNC_ACCEPT_PROBLEMS";
 
-  /**
-   * The variable with the time of the first import. It is stored between runs, so that later
-   * imports do not move the cutover from Airflow.
-   */
+  /** The first import's time, stored so that later ones do not move the Airflow cutover. */
   static final String IMPORTED_SINCE = "SYNC_IMPORTED_SINCE";
 
   public void run(boolean allowLocal) throws IOException, InterruptedException {
@@ -62,8 +56,7 @@ public record SyncTask(ProcessContext context, GitSync sync) {
           "the namespace's policy does not allow a repository on the server's disk; use an https or ssh URL");
     }
     Path scratch = context.directory();
-    // createDirectory deliberately fails if the output directory exists, because it could still
-    // contain an older commit's jobs.
+    // Fails if the directory exists, because it could contain an older commit's jobs.
     Files.createDirectory(scratch.resolve(GitSync.PACK));
     GitRemote remote = new GitRemote(context, sync, scratch);
     GitRemote.Head head = remote.head();
@@ -79,8 +72,7 @@ public record SyncTask(ProcessContext context, GitSync sync) {
       log("fetched commit " + commit);
       outputs.add(GitSync.AUTHOR + "=" + remote.describe(commit, "%an"));
       outputs.add(GitSync.SUBJECT + "=" + remote.describe(commit, "%s"));
-      // Create an empty .git, so that code which searches for the repository's root finds it as in
-      // a developer's checkout.
+      // Code that searches for the repository's root must find it as in a developer's checkout.
       Files.createDirectory(checkout.resolve(".git"));
       Files.write(
           scratch.resolve(GitSync.REQUEST),
@@ -153,10 +145,7 @@ public record SyncTask(ProcessContext context, GitSync sync) {
     }
   }
 
-  /**
-   * Returns the environment for the repository's Python job files. Compiling them runs their code,
-   * so the git credentials are removed.
-   */
+  /** The environment without git credentials: compiling Python job files runs their code. */
   private Map<String, String> forRepositoryCode() {
     Map<String, String> variables = new TreeMap<>(context.environment());
     variables

@@ -1,5 +1,6 @@
 package dev.signalbox.cli.command.testing;
 
+import dev.signalbox.api.v1.ListTaskStatesResponse;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.signalbox.api.v1.ApplyJobsRequest;
@@ -157,8 +158,7 @@ final class RealTestServer implements JobTestServer {
       if (jobs.stream()
           .flatMap(job -> job.spec().tasks().stream())
           .anyMatch(task -> !task.get(TaskOption.IDENTITY).isNone())) {
-        // Set a dummy issuer, so that tasks get identity tokens that nothing outside the test
-        // trusts.
+        // With a dummy issuer, nothing outside the test trusts the tasks' identity tokens.
         var issuer = SetIssuerRequest.newBuilder().setIssuer("https://signalbox-test.invalid");
         session.call(IdentityServiceGrpc.getSetIssuerMethod(), issuer.build());
       }
@@ -221,12 +221,9 @@ final class RealTestServer implements JobTestServer {
     Map<String, Map<String, String>> all = new HashMap<>();
     var list = ListTaskStatesRequest.newBuilder().setJob(job);
     try (Session session = Session.openQuietly(context, target)) {
-      do {
-        var page =
-            session.of(TaskStateServiceGrpc::newBlockingStub, stub -> stub.list(list.build()));
-        page.getStatesList().forEach(each -> all.put(each.getTask(), each.getValuesMap()));
-        list.setPageToken(page.getNextPageToken());
-      } while (!list.getPageToken().isEmpty());
+      session
+          .list(TaskStateServiceGrpc.getListMethod(), list.build(), ListTaskStatesResponse::getStatesList)
+          .forEach(each -> all.put(each.getTask(), each.getValuesMap()));
     }
     return all;
   }
@@ -302,15 +299,12 @@ final class RealTestServer implements JobTestServer {
     System.exit(ExitCode.INTERRUPTED);
   }
 
-  /**
-   * Polls the run until it ends or the test times out. Tasks that wait for manual approval get the
-   * answer from the test's stubs.
-   */
+  /** Polls the run until it ends or times out, answering approvals from the test's stubs. */
   private Run await(Session session, String id) {
     server.rememberProcesses();
     try {
       while (true) {
-        Run run = session.call(stub -> stub.get(GetRequest.newBuilder().setRun(id).build()));
+        Run run = session.getRun(id);
         if (RunState.valueOf(run.getState()).terminal() || remainingMs() <= 0) {
           return run;
         }

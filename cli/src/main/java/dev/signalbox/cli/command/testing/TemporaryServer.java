@@ -120,10 +120,7 @@ final class TemporaryServer implements ServerStarter, AutoCloseable {
     };
   }
 
-  /**
-   * Records the server's descendants now, because after a crash its task supervisor is no longer
-   * one of them.
-   */
+  /** Records the server's descendants, because a crash would orphan its task supervisor. */
   synchronized void rememberProcesses() {
     if (shell != null) {
       processes =

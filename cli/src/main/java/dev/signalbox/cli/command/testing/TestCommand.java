@@ -84,11 +84,7 @@ public final class TestCommand implements Callable<Integer> {
 
   @Mixin HelpOption help = new HelpOption();
 
-  /**
-   * Creates the command.
-   *
-   * @param cli runs a command line and returns its exit code
-   */
+  /** {@code cli} runs a command line and returns its exit code. */
   public TestCommand(ProcessContext context, ToIntBiFunction<ProcessContext, List<String>> cli) {
     this.cli = cli;
     this.context = context;
@@ -142,9 +138,7 @@ public final class TestCommand implements Callable<Integer> {
     }
   }
 
-  /**
-   * Checks the content, because other tools use the same suffix, as in docker-compose.test.yaml.
-   */
+  /** Checks the content, because other tools use the suffix too: docker-compose.test.yaml. */
   private boolean isJobTest(String path) {
     String text = InputFile.read(context, path).exactText();
     boolean isTest = text.isBlank() || TEST_KEY.matcher(text).find();

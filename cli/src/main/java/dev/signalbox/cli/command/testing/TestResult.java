@@ -10,11 +10,7 @@ import javax.xml.stream.XMLOutputFactory;
 import javax.xml.stream.XMLStreamException;
 import javax.xml.stream.XMLStreamWriter;
 
-/**
- * The result of a job test.
- *
- * @param differences the unmet expectations; empty if the test passed
- */
+/** The result of a job test. {@code differences} are its unmet expectations. */
 record TestResult(String file, String test, List<String> differences, double seconds) {
   boolean passed() {
     return differences.isEmpty();
@@ -27,7 +23,6 @@ record TestResult(String file, String test, List<String> differences, double sec
     return json.put("seconds", new BigDecimal(time(seconds))).toString();
   }
 
-  /** Formats the results as a JUnit XML report. */
   static String junit(List<TestResult> results) {
     StringWriter text = new StringWriter();
     try {

@@ -63,7 +63,7 @@ public final class UiCommand extends ClientCommand {
   @Override
   public Integer call() {
     try (Session session = open()) {
-      ServerInfo info = info(session);
+      ServerInfo info = session.serverInfo();
       String root = root(session, info);
       String page = page(session);
       show(root + page);
@@ -85,9 +85,7 @@ public final class UiCommand extends ClientCommand {
     }
   }
 
-  private static ServerInfo info(Session session) {
-    return session.call(stub -> stub.getServerInfo(GetServerInfoRequest.getDefaultInstance()));
-  }
+  
 
   private static String root(Session session, ServerInfo info) {
     return UiLinks.root(info, session.link().reached())
@@ -99,10 +97,7 @@ public final class UiCommand extends ClientCommand {
                         .formatted(session.link().describe())));
   }
 
-  /**
-   * Builds the page's path from the server's response, never from the argument, which may be a
-   * token.
-   */
+  /** Builds the path from the server's response, because the argument may be a token. */
   private String page(Session session) {
     String given = subject;
     if (given == null) {
@@ -129,8 +124,7 @@ public final class UiCommand extends ClientCommand {
   }
 
   private static String runPage(Session session, String name) {
-    GetRequest run = GetRequest.newBuilder().setRun(name).build();
-    return "runs/" + session.call(stub -> stub.get(run)).getId();
+    return "runs/" + session.getRun(name).getId();
   }
 
   private void show(String url) {
@@ -148,7 +142,7 @@ public final class UiCommand extends ClientCommand {
     String root = firstRoot;
     while (true) {
       Pause.millis(KEEP_ALIVE_MS);
-      String now = root(session, info(session));
+      String now = root(session, session.serverInfo());
       if (!now.equals(root)) {
         root = now;
         Session.say(context, "the server has restarted at another address");
