@@ -30,10 +30,7 @@ final class ChainStage {
     this.files = files;
   }
 
-  /**
-   * Reads from the environment which part of the split script this process runs, and changes to the
-   * script's working directory. Empty if the script was not split.
-   */
+  /** Changes to the script's working directory. Empty if the script was not split. */
   static Optional<ChainStage> enter(Map<String, String> env, Workdir workdir)
       throws RejectedException {
     Optional<RunStage> stage = RunStage.in(env);
@@ -45,11 +42,7 @@ final class ChainStage {
     return Optional.of(new ChainStage(stage.get(), env, files));
   }
 
-  /**
-   * The statements of this stage.
-   *
-   * @param runs the numbers of the program's TO RUN statements
-   */
+  /** The statements of this stage, given the numbers of the program's TO RUN statements. */
   OrderRunner.Range range(List<Integer> runs) throws RejectedException {
     int before = stage.runs();
     boolean exchanges = stage.kind() != RunStage.Kind.SQL;

@@ -13,9 +13,7 @@ final class ContainerLog {
   private long roomBytes;
   private long offset;
 
-  /**
-   * @param logBytesMax output beyond this size goes to {@link FrameLine#SPOOL_FILE}
-   */
+  /** Output beyond {@code logBytesMax} goes to {@link FrameLine#SPOOL_FILE}. */
   ContainerLog(OutputStream log, long logBytesMax) {
     out = log;
     roomBytes = logBytesMax;

@@ -19,10 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/**
- * {@link SqlProgram} in a container: it runs one {@link ContainerOrder}, and writes {@link
- * FrameLine}s to the container's log.
- */
+/** Runs one {@link ContainerOrder} in a container, and logs {@link FrameLine}s. */
 public final class ContainerProgram {
   private static final String ASSETS = "SIGNALBOX_ASSETS";
   private static final long SPOOL_POLL_MS = 50;

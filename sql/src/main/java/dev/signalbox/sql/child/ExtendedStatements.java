@@ -38,10 +38,7 @@ final class ExtendedStatements {
       Pattern.compile(
           "(?i)(use|set|grant|call|execute|begin|create\\s+(schema|database|namespace|catalog))\\b");
 
-  /**
-   * The parsed statements, by their offset in the script. Statement numbers would not work as keys,
-   * because an interactive session renumbers its statements.
-   */
+  /** By offset in the script, because an interactive session renumbers its statements. */
   private final Map<Integer, ExtendedStatement> parsed = new HashMap<>();
 
   private @Nullable ExtendedSql extension;
@@ -54,11 +51,7 @@ final class ExtendedStatements {
 
   private ExtendedStatements() {}
 
-  /**
-   * Parses and checks all extended statements.
-   *
-   * @throws RejectedException at the first problem, or if this installation cannot run them
-   */
+  /** Parses all extended statements, and rejects any that is invalid or cannot run here. */
   static ExtendedStatements check(String text, List<Statement> statements, Dialect dialect)
       throws RejectedException {
     return check(text, statements, dialect, null);

@@ -10,7 +10,6 @@ final class FailureReport {
 
   private FailureReport() {}
 
-  /** The report for a statement of the program that failed while running. */
   static String ofStatement(String program, Statement statement, Failure failure) {
     return coded("statement " + statement.number() + " failed", program, statement, failure);
   }
@@ -37,12 +36,7 @@ final class FailureReport {
     return text(code.message(subject), program, statement, rest);
   }
 
-  /**
-   * Formats the report, without a trailing newline.
-   *
-   * @param subject what failed, e.g. {@code SB-SQL-422: statement 3 failed}
-   * @param program the text that contains the statement
-   */
+  /** The report starts with {@code subject}, which says what failed. It has no final newline. */
   static String text(String subject, String program, Statement statement, Failure failure) {
     Statement.Part body = statement.body();
     int line = body.line() + Math.max(1, failure.line()) - 1;

@@ -115,9 +115,7 @@ public final class FrameOutput implements AutoCloseable {
     return batch.rows();
   }
 
-  /**
-   * Appends the current row without creating Value objects. If false, call {@link #row} instead.
-   */
+  /** Appends the current row without creating Values. If false, call {@link #row} instead. */
   synchronized boolean rowFrom(Rows source) throws IOException {
     return builder != null && endRow(builder, source.appendTo(builder));
   }
@@ -144,11 +142,7 @@ public final class FrameOutput implements AutoCloseable {
     return true;
   }
 
-  /**
-   * Adds a row to the current result.
-   *
-   * @throws LimitExceeded if the row is too long, or exceeds the output limit
-   */
+  /** Adds a row. Throws {@link LimitExceeded} if the row or the whole output is too long. */
   synchronized void row(List<Value> row) throws IOException {
     if (builder != null) {
       if (addToBatch(builder, row)) {

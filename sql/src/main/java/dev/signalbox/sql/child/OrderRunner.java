@@ -97,12 +97,8 @@ final class OrderRunner {
   }
 
   /**
-   * Runs the program's remaining statements.
-   *
-   * @param database a new connection
-   * @param input the source of further statements, if any
-   * @return whether every statement succeeded
-   * @throws IOException if the output is closed
+   * Runs the remaining statements, then those of {@code input}, on a new connection. Returns
+   * whether all succeeded. An IOException means that the output is closed.
    */
   boolean run(Database database, Optional<DataInputStream> input)
       throws RejectedException, SQLException, IOException, InterruptedException {
@@ -155,10 +151,7 @@ final class OrderRunner {
     return whole;
   }
 
-  /**
-   * Rejects DELETE … RETURNING and the like: the source commits first, so a failed copy would lose
-   * rows.
-   */
+  /** Rejects DELETE … RETURNING etc.: the source commits first, so a failed copy loses rows. */
   private static void requireFinalQuery(List<Statement> statements, Dialect dialect)
       throws RejectedException {
     if (statements.isEmpty()
@@ -195,7 +188,6 @@ final class OrderRunner {
     }
   }
 
-  /** Warns if the program ends with an open transaction, which is rolled back. */
   private void warnIfUncommitted(Database database) {
     try {
       if (database.inTransaction()) {

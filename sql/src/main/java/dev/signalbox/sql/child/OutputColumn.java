@@ -50,9 +50,7 @@ final class OutputColumn {
     return name;
   }
 
-  /**
-   * Adds a row's value. Throws {@link LimitExceeded} if it is binary or exceeds the outputs' limit.
-   */
+  /** Throws {@link LimitExceeded} if the row's value is binary or exceeds the outputs' limit. */
   void add(List<Value> row) {
     if (name.endsWith(JSON)) {
       add(json(row.get(index)), false);
@@ -124,9 +122,7 @@ final class OutputColumn {
     return text.contains("E") ? new BigDecimal(text).stripTrailingZeros().toPlainString() : text;
   }
 
-  /**
-   * Replaces the output of this name. Throws {@link LimitExceeded} for a value of several lines.
-   */
+  /** Replaces the output of this name. Throws {@link LimitExceeded} for a multi-line value. */
   void putInto(Map<String, String> outputs) {
     if (name.endsWith(JSON)) {
       if (items.size() > 1) {

@@ -16,7 +16,6 @@ final class ReuseCheck {
   /** An AOT training process must exit to write its cache, so it is never reused. */
   private boolean spoiled = System.getenv("SIGNALBOX_AOT_TRAIN") != null;
 
-  /** Marks this process as not reusable. */
   void spoiled() {
     spoiled = true;
   }

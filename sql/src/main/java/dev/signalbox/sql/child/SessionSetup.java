@@ -14,10 +14,7 @@ import java.io.IOException;
 import java.sql.SQLException;
 import java.util.Map;
 
-/**
- * Prepares a new connection: declares the parameters, and runs the setup statements, whose rows are
- * discarded.
- */
+/** Prepares a new connection: declares the parameters and runs the setup statements. */
 final class SessionSetup {
   private final String setup;
   private final Map<String, String> params;
@@ -32,10 +29,7 @@ final class SessionSetup {
     this.cancellation = cancellation;
   }
 
-  /**
-   * @throws RejectedException if a statement of the setup fails
-   * @throws InterruptedException if the program was cancelled
-   */
+  /** Throws RejectedException if a statement fails, and InterruptedException if cancelled. */
   void run(Database database)
       throws RejectedException, SQLException, IOException, InterruptedException {
     database.declare(params);

@@ -16,10 +16,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/**
- * Collects a program's task outputs: its result columns named {@code values.NAME}. Several rows
- * become a list; see {@link OutputColumn}.
- */
+/** Collects a program's task outputs: its result columns named {@code values.NAME}. */
 final class SqlOutputs {
   private static final String PREFIX = "values.";
   private static final List<String> ANNOUNCEMENTS =
@@ -34,9 +31,7 @@ final class SqlOutputs {
   private final String file;
   private final Map<String, String> values = new TreeMap<>();
 
-  /**
-   * @param file the task's outputs file, which takes {@code NAME=VALUE} lines
-   */
+  /** {@code file} is the task's outputs file, which takes {@code NAME=VALUE} lines. */
   SqlOutputs(String file) {
     this.file = file;
   }

@@ -116,11 +116,7 @@ public final class SqlProgram {
         : new FileOutputStream(path, true);
   }
 
-  /**
-   * Runs SQL programs as the parent process requests them, until there are no more.
-   *
-   * @return the process's exit code
-   */
+  /** Runs programs as the parent process requests them, and returns the process's exit code. */
   private int serve(DataInputStream orders, OutputStream answers) throws IOException {
     while (true) {
       Optional<SqlHandover> next =
@@ -196,11 +192,8 @@ public final class SqlProgram {
   }
 
   /**
-   * Runs one program on one connection, and cleans up so that another can follow.
-   *
-   * @param connection the data source's settings, with the environment as fallback
-   * @param input the source of further statements, if any
-   * @return whether every statement succeeded
+   * Runs one program on one connection, and returns whether every statement succeeded. The data
+   * source's settings come from {@code connection}, with the environment as fallback.
    */
   boolean run(
       SqlOrder order,

@@ -29,9 +29,7 @@ import java.util.concurrent.BlockingQueue;
  * its end.
  */
 final class SqlSession {
-  /**
-   * With this many statements queued, reading the input pauses, which also delays cancellations.
-   */
+  /** With this many statements queued, reading pauses, which also delays cancellations. */
   private static final int WAITING_MAX = 16;
 
   private static final int CANCEL_AGAIN_MS = 50;
@@ -69,11 +67,8 @@ final class SqlSession {
   }
 
   /**
-   * Runs statements until the input ends.
-   *
-   * @param before the number of statements in the program itself
-   * @return false if the session ended early
-   * @throws IOException if the output is closed
+   * Runs statements, numbered from {@code before + 1}, until the input ends. Returns false if the
+   * session ended early. An IOException means that the output is closed.
    */
   boolean run(Database database, int before) throws SQLException, IOException {
     Thread.ofPlatform().daemon().name("input").start(this::readAll);
@@ -225,9 +220,7 @@ final class SqlSession {
     read++;
   }
 
-  /**
-   * Cancels repeatedly, because a statement that is about to start misses the first cancellation.
-   */
+  /** Cancels repeatedly: a statement that is about to start misses the first cancellation. */
   private synchronized void cancel() throws InterruptedException {
     cancelled = read;
     Backoff backoff = new Backoff(CANCEL_AGAIN_MS, CANCEL_AGAIN_MS_MAX, Math::random);

@@ -56,12 +56,6 @@ final class StatementRunner {
     this.cancellation = cancellation;
   }
 
-  /**
-   * The outcome of a statement.
-   *
-   * @param frame the statement's last output frame
-   * @param failure why it failed, if it did
-   */
   record Ended(Frame.StatementEnd frame, Optional<Failure> failure) {}
 
   /**
@@ -109,8 +103,7 @@ final class StatementRunner {
         database,
         statement,
         rows -> CopiedOutputs.remove(rows, taskOutputs, statement.body().text()));
-    // The rows were copied to the copy task's target, and their count is reported only after the
-    // target commits. Return -1 for "unknown".
+    // The row count is unknown until the copy's target commits.
     return -1;
   }
 
@@ -125,7 +118,6 @@ final class StatementRunner {
     copiedStatement = statement;
   }
 
-  /** Whether the last statement wrote part of a result. */
   boolean hasOutput() {
     return hasOutput;
   }
@@ -151,29 +143,26 @@ final class StatementRunner {
   }
 
   private Failure failure(SQLException error, String body, boolean query) {
-    String asking = database.diagnosticPrefix(error);
+    String diagnostic = database.diagnosticPrefix(error);
     Optional<Failure> reason =
-        asking.isEmpty() || cancellation.cancelled() || !query
+        diagnostic.isEmpty() || cancellation.cancelled() || !query
             ? Optional.empty()
-            : reason(asking + body);
+            : reason(diagnostic + body);
     return reason.orElseGet(() -> database.failure(error, body)).without(terminal.secrets());
   }
 
-  /**
-   * Runs a diagnostic query and returns its error; empty if it succeeds, or if it fails only
-   * because the transaction was aborted.
-   */
-  private Optional<Failure> reason(String asking) {
-    try (java.sql.Statement run = database.statement(asking)) {
+  /** Runs a diagnostic query and returns its error, if any. */
+  private Optional<Failure> reason(String diagnostic) {
+    try (java.sql.Statement run = database.statement(diagnostic)) {
       cancellation.started(() -> database.cancel(run));
       try {
-        run.execute(asking);
+        run.execute(diagnostic);
       } finally {
         cancellation.ended();
       }
       return Optional.empty();
     } catch (SQLException e) {
-      Failure reason = database.failure(e, asking);
+      Failure reason = database.failure(e, diagnostic);
       // Ignore "transaction aborted" errors, which hide the original cause.
       return Optional.of(reason.withoutFirstLine())
           .filter(failure -> !failure.sqlState().startsWith(TRANSACTION_ENDED));
@@ -268,7 +257,6 @@ final class StatementRunner {
     }
   }
 
-  /** Truncates a very long error message, and appends its full length. */
   private static String shortened(String text) {
     return text.length() <= ERROR_CHARS_MAX
         ? text

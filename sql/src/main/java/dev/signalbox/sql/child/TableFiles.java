@@ -15,10 +15,7 @@ public interface TableFiles {
   long exportRows(ExtendedStatement.Run statement, Path file, ExtendedSql.Context context)
       throws SQLException, IOException;
 
-  /**
-   * Replaces each table in the statement's INTO clause with the rows of the corresponding CSV file,
-   * and returns the number of rows.
-   */
+  /** Replaces each table of the INTO clause with its CSV file, and returns the row count. */
   long importTables(ExtendedStatement.Run statement, List<Path> files, ExtendedSql.Context context)
       throws SQLException, IOException;
 }

@@ -19,10 +19,7 @@ public final class Cancellation {
   private final Thread program;
   private CountDownLatch finished = new CountDownLatch(0);
 
-  /**
-   * The running statements, newest first. There can be several, because a table copy runs
-   * statements on the target database while its source query is still running.
-   */
+  /** Newest first. A copy runs statements on its target while the source query still runs. */
   private final Deque<Running> running = new ArrayDeque<>();
 
   private final CountDownLatch asked = new CountDownLatch(1);
@@ -138,8 +135,7 @@ public final class Cancellation {
     try {
       statement.cancel();
     } catch (SQLException e) {
-      // Safe to ignore: the statement has just ended, and the thread that runs the SQL checks
-      // cancelled() before it starts the next one.
+      // The statement has just ended, and cancelled() is checked before the next one starts.
     }
   }
 }

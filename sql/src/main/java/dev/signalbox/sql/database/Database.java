@@ -15,9 +15,10 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * An open connection to one kind of database. To add a kind, add a class and a line in {@link
- * #open}; callers do not depend on the kind. Each class loads its own driver, so a program loads
- * only the driver that it needs.
+ * An open connection to one kind of database; {@link #open} lists the kinds. Each loads its own
+ * driver, so a program loads only the one that it needs. Column numbers start at 1, and a {@code
+ * type} is the database's name of a column's type. A {@code body} is a statement's text from its
+ * first word, as it is sent.
  */
 public sealed interface Database extends AutoCloseable permits DuckDb, JdbcDatabase {
   Dialect dialect();
@@ -28,11 +29,7 @@ public sealed interface Database extends AutoCloseable permits DuckDb, JdbcDatab
   /** Makes the run's parameters available to statements as values, never as SQL text. */
   void declare(Map<String, String> params) throws SQLException;
 
-  /**
-   * Creates a JDBC statement that streams its rows.
-   *
-   * @param body the SQL text, from its first word
-   */
+  /** Creates a JDBC statement that streams its rows. */
   Statement statement(String body) throws SQLException;
 
   /**
@@ -54,11 +51,7 @@ public sealed interface Database extends AutoCloseable permits DuckDb, JdbcDatab
 
   @FunctionalInterface
   interface ResultReader {
-    /**
-     * Reads a result up to its end.
-     *
-     * @return how many rows there were
-     */
+    /** Reads a result to its end, and returns the number of rows. */
     long read(Rows rows) throws SQLException, IOException;
 
     /** Receives text output that is not a result set, such as COPY data. */
@@ -89,19 +82,10 @@ public sealed interface Database extends AutoCloseable permits DuckDb, JdbcDatab
   /** Called after a statement has failed. Rolls back a transaction opened only for it. */
   default void failed() throws SQLException {}
 
-  /**
-   * Releases the database file's lock while an interactive session waits for input, so that other
-   * processes can use the file. Keeps the lock during a transaction.
-   */
+  /** Releases the file's lock while a session waits for input, unless a transaction is open. */
   default void rest() throws SQLException {}
 
-  /**
-   * Reacquires the database lock before the next statement.
-   *
-   * @param reads whether the statement appears to be read-only
-   * @param terminal receives a notice if the wait is long
-   * @throws InterruptedException if the wait was interrupted
-   */
+  /** Reacquires the lock. {@code reads} says that the next statement appears to be read-only. */
   default void resume(boolean reads, StderrLog terminal)
       throws RejectedException, InterruptedException {}
 
@@ -126,56 +110,29 @@ public sealed interface Database extends AutoCloseable permits DuckDb, JdbcDatab
   /** Whether a transaction is open that the program has begun. */
   boolean inTransaction() throws SQLException;
 
-  /**
-   * A column's full type name, as shown to clients.
-   *
-   * @param column from 1
-   */
+  /** A column's full type name, as shown to clients. */
   default String typeName(ResultSetMetaData columns, int column) throws SQLException {
     return columns.getColumnTypeName(column);
   }
 
-  /**
-   * The logical type of a column. A value that does not fit it still reaches readers unchanged.
-   *
-   * @param column from 1
-   */
+  /** A value that does not fit the column's logical type still reaches readers unchanged. */
   default ColumnType logicalType(ResultSetMetaData columns, int column) throws SQLException {
     return ColumnType.parse(typeName(columns, column));
   }
 
-  /**
-   * The value of the current row, without loss.
-   *
-   * @param column from 1
-   * @param type the database's name of the column's type
-   */
+  /** The column's value in the current row, without loss. */
   Value value(ResultSet rows, int column, String type) throws SQLException;
 
-  /**
-   * Selects a column's reader once per result, to avoid a lookup for each row.
-   *
-   * @param type the database's name of the column's type
-   */
+  /** Selects a column's reader once per result, to avoid a lookup for each row. */
   default ColumnReader reader(String type) {
     return (rows, column) -> value(rows, column, type);
   }
 
   @FunctionalInterface
   interface ColumnReader {
-    /**
-     * The value, without loss.
-     *
-     * @param column from 1
-     */
     Value read(ResultSet rows, int column) throws SQLException;
   }
 
-  /**
-   * Parses the database's error.
-   *
-   * @param body the statement that failed, as it was sent
-   */
   Failure failure(SQLException error, String body);
 
   /** Rolls back any open transaction, and leaves no state for the next program. */
@@ -183,12 +140,8 @@ public sealed interface Database extends AutoCloseable permits DuckDb, JdbcDatab
   void close() throws SQLException;
 
   /**
-   * Opens a data source, and waits for its lock if only one process may have it open.
-   *
-   * @param reads whether the default database may be shared with other readers
-   * @param duckDbs opens DuckDB databases
-   * @throws RejectedException if the data source does not exist or cannot be opened
-   * @throws InterruptedException if the wait was interrupted
+   * Opens a data source, and waits for its lock if only one process may have it open. With {@code
+   * reads}, the default database may be shared with other readers.
    */
   static Database open(Source source, boolean reads, DuckDbs duckDbs, StderrLog terminal)
       throws RejectedException, InterruptedException {

@@ -25,11 +25,7 @@ final class DatabaseLock implements AutoCloseable {
     this.channel = channel;
   }
 
-  /**
-   * Waits for the lock, and prints a notice if that takes more than a second.
-   *
-   * @param shared whether to take a read lock
-   */
+  /** Waits for the lock, and prints a notice if that takes more than a second. */
   static DatabaseLock acquire(Path file, boolean shared, StderrLog terminal)
       throws IOException, InterruptedException {
     Path parent = file.toAbsolutePath().getParent();

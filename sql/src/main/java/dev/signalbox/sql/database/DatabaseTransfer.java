@@ -138,10 +138,10 @@ public final class DatabaseTransfer {
         delete(next);
         String content = receive(in, next);
         try (DatabaseLock _ = lock(database, false)) {
-          String kept = setAside();
+          String notice = setAside();
           Files.move(next, database, StandardCopyOption.ATOMIC_MOVE);
           sync(database.resolveSibling("."));
-          return content + kept;
+          return content + notice;
         }
       } finally {
         delete(next);

@@ -43,9 +43,7 @@ final class Drivers {
 
   private Drivers() {}
 
-  /**
-   * Connects, and sets the thread's context class loader to the driver's, as many drivers expect.
-   */
+  /** Also sets the thread's context class loader to the driver's, as many drivers expect. */
   static Connection connect(Source source, SourceUrl url) throws SQLException, RejectedException {
     Drivers drivers = new Drivers();
     if (!source.drivers().isEmpty() && Files.isDirectory(Path.of(source.drivers()))) {

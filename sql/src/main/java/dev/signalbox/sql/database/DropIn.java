@@ -78,10 +78,7 @@ public final class DropIn extends JdbcDatabase {
     params = values;
   }
 
-  /**
-   * Always false, because not all databases report an open transaction. A transaction that the
-   * program leaves open is rolled back regardless.
-   */
+  /** Not all databases report an open transaction. One left open is rolled back regardless. */
   @Override
   public boolean inTransaction() {
     return false;

@@ -42,11 +42,7 @@ final class DropInErrors {
     return String.join("; caused by: ", parts);
   }
 
-  /**
-   * Parses a statement's error.
-   *
-   * @param sent the SQL text that was actually sent in place of {@code body}
-   */
+  /** {@code sent} is the SQL text that the database received in place of {@code body}. */
   static Failure failure(SQLException error, Dialect engine, String body, String sent) {
     String message = message(error);
     String state =

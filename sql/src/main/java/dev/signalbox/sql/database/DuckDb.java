@@ -26,7 +26,7 @@ public final class DuckDb implements Database {
 
   private final Instance instance;
   private final DuckDBConnection connection;
-  private final DuckDbErrors errors = new DuckDbErrors();
+  
 
   /** Whether the statements so far have left the DuckDB instance's global state unchanged. */
   private boolean untouched = true;
@@ -35,7 +35,7 @@ public final class DuckDb implements Database {
   private boolean resting;
 
   /** Whether a transaction was started to diagnose a failed statement. */
-  private boolean asking;
+  private boolean diagnosing;
 
   /** Whether the program has ever begun a transaction. */
   private boolean transactional;
@@ -56,11 +56,7 @@ public final class DuckDb implements Database {
 
     DuckDBConnection connect() throws SQLException;
 
-    /**
-     * Closes the database until {@link #resume} if other processes may need it. Sessions stay open.
-     *
-     * @return whether it was closed
-     */
+    /** Closes the database, but not its sessions, if others may need it. Returns whether it did. */
     default boolean rest() throws SQLException {
       return false;
     }
@@ -231,8 +227,8 @@ public final class DuckDb implements Database {
     if (retrying && DuckDbErrors.isBadResult(error)) {
       return "rollback; " + repeat;
     }
-    asking = DuckDbErrors.isBadResult(error) && !inTransaction();
-    return asking ? repeat : "";
+    diagnosing = DuckDbErrors.isBadResult(error) && !inTransaction();
+    return diagnosing ? repeat : "";
   }
 
   @Override
@@ -242,9 +238,9 @@ public final class DuckDb implements Database {
 
   @Override
   public void failed() throws SQLException {
-    boolean asked = asking && inTransaction();
-    asking = false;
-    if (asked) {
+    boolean open = diagnosing && inTransaction();
+    diagnosing = false;
+    if (open) {
       DuckDbEngine.execute(connection, "rollback");
     }
   }
@@ -312,7 +308,7 @@ public final class DuckDb implements Database {
 
   @Override
   public Failure failure(SQLException error, String body) {
-    return errors.failure(error, body);
+    return DuckDbErrors.failure(error, body);
   }
 
   @Override

@@ -47,11 +47,7 @@ public final class DuckDbEngine implements AutoCloseable {
     this.newState = state();
   }
 
-  /**
-   * Starts an instance.
-   *
-   * @param beside the file next to which the spill directory is created
-   */
+  /** Starts an instance whose spill directory is next to the file {@code beside}. */
   static DuckDbEngine start(Path beside) throws SQLException, IOException {
     Path spill = SpillDirectory.beside(beside);
     DuckDBConnection root = connect(":memory:", beside);
@@ -63,12 +59,7 @@ public final class DuckDbEngine implements AutoCloseable {
     }
   }
 
-  /**
-   * Opens an instance for one database.
-   *
-   * @param path the path in the driver's syntax
-   * @param beside the file next to which an in-memory database spills
-   */
+  /** Opens an instance for one database. An in-memory one spills next to {@code beside}. */
   static DuckDBConnection connect(String path, Path beside) throws SQLException, IOException {
     Properties settings = new Properties();
     DuckDbCompatibility.SETTINGS.forEach(settings::setProperty);
@@ -81,8 +72,7 @@ public final class DuckDbEngine implements AutoCloseable {
     settings.setProperty(DuckDBDriver.JDBC_STREAM_RESULTS, "true");
     settings.setProperty("memory_limit", System.getProperty("signalbox.sql.memory", "1GB"));
     settings.setProperty("threads", System.getProperty("signalbox.sql.threads", "2"));
-    // Use a fixed thread count: DuckDB's default grows with the machine's size, and each SQL
-    // process would start that many threads.
+    // DuckDB's default grows with the machine's size, and each SQL process would start that many.
     settings.setProperty("async_threads", "8");
     if (path.startsWith(":memory:")) {
       // An in-memory database would otherwise spill into the program's working directory.
@@ -117,8 +107,7 @@ public final class DuckDbEngine implements AutoCloseable {
 
   /** Whether the instance's observable state is the same as at its start. */
   boolean asNew() throws SQLException {
-    // An instance that has spilled to disk does not count as new, because its spill directory
-    // remains until the instance is closed.
+    // A spill directory remains until the instance is closed.
     return !Files.exists(spill) && state().equals(newState);
   }
 

@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 final class DuckDbErrors {
   private static final String BAD_RESULT = "Invalid Input Error: Invalid result set";
 
-  private static final String BAD_RESULT_TOLD =
+  private static final String BAD_RESULT_MESSAGE =
       "the query failed, and DuckDB's driver does not report the cause;"
           + " to see it, run the query with CREATE TEMP TABLE … AS";
 
@@ -26,7 +26,7 @@ final class DuckDbErrors {
    * caret. The caret may be missing, because the driver truncates messages with characters beyond
    * U+FFFF.
    */
-  private static final Pattern PICTURE =
+  private static final Pattern EXCERPT =
       Pattern.compile("\n*LINE (\\d+): ([^\n]*)(?:\n([ .]*)(\\^?)\\^*\\s*)?");
 
   /** The SQLSTATE for each prefix of DuckDB's error messages. */
@@ -49,6 +49,8 @@ final class DuckDbErrors {
           Map.entry("HTTP Error", "58030"),
           Map.entry("INTERRUPT Error", "57014"));
 
+  private DuckDbErrors() {}
+
   static boolean isLocked(SQLException error) {
     String message = String.valueOf(error.getMessage());
     return message.contains("Could not set lock on file") || message.contains("Conflicting lock");
@@ -67,9 +69,9 @@ final class DuckDbErrors {
     return BAD_RESULT.equals(error.getMessage());
   }
 
-  Failure failure(SQLException error, String body) {
+  static Failure failure(SQLException error, String body) {
     if (isBadResult(error)) {
-      return Failure.withoutPlace(BAD_RESULT_TOLD, "58000");
+      return Failure.withoutPlace(BAD_RESULT_MESSAGE, "58000");
     }
     String message = DuckDbText.repaired(String.valueOf(error.getMessage()));
 
@@ -83,15 +85,15 @@ final class DuckDbErrors {
               + "\n"
               + message.substring(missing.start());
     }
-    Matcher picture = PICTURE.matcher(message);
-    if (!picture.find()) {
+    Matcher excerpt = EXCERPT.matcher(message);
+    if (!excerpt.find()) {
       return Failure.withoutPlace(message.strip(), state);
     }
-    String rest = message.substring(0, picture.start()) + "\n" + message.substring(picture.end());
-    int line = Integer.parseInt(picture.group(1));
-    boolean caret = "^".equals(picture.group(4));
+    String rest = message.substring(0, excerpt.start()) + "\n" + message.substring(excerpt.end());
+    int line = Integer.parseInt(excerpt.group(1));
+    boolean caret = "^".equals(excerpt.group(4));
     String code = lineOf(body, line);
-    int column = caret ? column(picture, code) : columnOfNamed(rest, code);
+    int column = caret ? column(excerpt, code) : columnOfNamed(rest, code);
     return new Failure(rest.strip(), state, line, column);
   }
 
@@ -120,9 +122,9 @@ final class DuckDbErrors {
    * Maps the caret to a column of the full line, because the excerpt may be shortened. The caret's
    * position counts terminal cells, not characters.
    */
-  private static int column(Matcher picture, String line) {
-    String shown = picture.group(2);
-    int cells = picture.group(3).length() - "LINE : ".length() - picture.group(1).length();
+  private static int column(Matcher excerpt, String line) {
+    String shown = excerpt.group(2);
+    int cells = excerpt.group(3).length() - "LINE : ".length() - excerpt.group(1).length();
     int at = line.indexOf(shown);
     if (at < 0) {
       int front = shown.startsWith("...") ? 3 : 0;

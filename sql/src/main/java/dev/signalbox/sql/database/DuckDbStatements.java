@@ -47,7 +47,6 @@ public final class DuckDbStatements {
 
   private DuckDbStatements() {}
 
-  /** Whether the statement appears to be read-only. */
   public static boolean looksLikeQuery(Statement statement) {
     if (statement.kind() == Statement.Kind.EXTENDED) {
       // A statement with a syntax error never runs, so it counts as read-only.
@@ -75,12 +74,7 @@ public final class DuckDbStatements {
         .orElse("");
   }
 
-  /**
-   * Whether a statement changes only the database and the session, not the instance's global state.
-   * Does not consider the functions that it calls.
-   *
-   * @param body the SQL text, from its first word
-   */
+  /** Whether a statement leaves the instance's global state unchanged. Ignores function calls. */
   static boolean leavesInstance(String body) {
     List<String> words =
         SqlToken.first(body, Dialect.DUCKDB, WORDS).stream().map(SqlToken::upper).toList();

@@ -47,29 +47,24 @@ final class DuckDbText {
     return text == null ? Value.Null.NULL : Value.Text.of(text);
   }
 
-  /**
-   * Reads the labels of enums.
-   *
-   * @param database opens a second session, because a query in the result's session would close the
-   *     result
-   */
+  /** Reads enum labels. Looks them up in a second session, as a query would close the result. */
   static ColumnReader labels(DuckDb.Instance database) {
     Map<String, String> exact = new HashMap<>();
-    Set<String> asTheyAre = new HashSet<>();
+    Set<String> verbatim = new HashSet<>();
     return (rows, column) -> {
       String text = rows.getString(column);
       if (text == null) {
         return Value.Null.NULL;
       }
       if (FIRST_BYTE.matcher(text).find()) {
-        if (asTheyAre.isEmpty()) {
+        if (verbatim.isEmpty()) {
           try (Connection another = database.connect()) {
-            learn(another, exact, asTheyAre);
+            learn(another, exact, verbatim);
           }
         }
         // Copy the string: a mangled string from the driver never equals one with the same chars.
         String label = new String(text.toCharArray());
-        if (exact.containsKey(label) == asTheyAre.contains(label)) {
+        if (exact.containsKey(label) == verbatim.contains(label)) {
           throw new SQLException(
               "column "
                   + column
@@ -83,7 +78,7 @@ final class DuckDbText {
     };
   }
 
-  private static void learn(Connection connection, Map<String, String> exact, Set<String> asTheyAre)
+  private static void learn(Connection connection, Map<String, String> exact, Set<String> verbatim)
       throws SQLException {
     try (Statement ask = connection.createStatement();
         ResultSet labels =
@@ -94,9 +89,9 @@ final class DuckDbText {
         String label = labels.getString(1);
         String mangled = mangled(label);
         if (mangled.equals(label)) {
-          asTheyAre.add(label);
+          verbatim.add(label);
         } else if (exact.putIfAbsent(mangled, label) != null) {
-          asTheyAre.add(mangled);
+          verbatim.add(mangled);
         }
       }
     }

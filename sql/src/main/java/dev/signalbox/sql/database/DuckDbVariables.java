@@ -9,10 +9,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.regex.Pattern;
 
-/**
- * Chooses the types of the DuckDB variables that expose a run's parameters. JSON lists and objects
- * get native DuckDB types, and all other values are text.
- */
+/** Types the variables for a run's parameters: native types for JSON, and otherwise text. */
 final class DuckDbVariables {
   private static final Pattern LONG_NUMBER =
       Pattern.compile("[\\[,:]\\s*(-?(?=[0-9.]{16})[0-9]+(?:\\.[0-9]+)?)");

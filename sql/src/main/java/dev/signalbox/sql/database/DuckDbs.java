@@ -54,10 +54,8 @@ public final class DuckDbs {
   }
 
   /**
-   * Opens a user's database.
-   *
-   * @param path a file or {@code :memory:}, optionally followed by driver options
-   * @param defaultPath the server's default database, next to which data is spilled
+   * Opens a user's file or {@code :memory:}, which driver options may follow in {@code path}. An
+   * in-memory database spills next to {@code defaultPath}.
    */
   public DuckDb openUrl(String path, String defaultPath, StderrLog terminal)
       throws RejectedException, InterruptedException {
@@ -142,7 +140,7 @@ public final class DuckDbs {
     return new RejectedException(
         ErrorCode.SQL_DATABASE_UNAVAILABLE,
         "cannot open the DuckDB database %s: %s"
-            .formatted(path, new DuckDbErrors().failure(error, "").message()));
+            .formatted(path, DuckDbErrors.failure(error, "").message()));
   }
 
   private void discard() {

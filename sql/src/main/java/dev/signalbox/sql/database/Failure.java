@@ -9,11 +9,7 @@ package dev.signalbox.sql.database;
  * @param column the column in chars, from 0; -1 if unknown
  */
 public record Failure(String message, String sqlState, int line, int column) {
-  /**
-   * A failure at a known position.
-   *
-   * @param offset the position in the statement's body, in chars
-   */
+  /** A failure at {@code offset} chars into the statement's body. */
   public static Failure at(String message, String sqlState, String body, int offset) {
     int lineStart = body.lastIndexOf('\n', offset - 1) + 1;
     int line = 1 + (int) body.substring(0, lineStart).chars().filter(c -> c == '\n').count();

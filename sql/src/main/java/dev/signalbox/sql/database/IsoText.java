@@ -83,11 +83,7 @@ final class IsoText {
         nanos);
   }
 
-  /**
-   * Converts an interval to a form such as {@code P1Y-2DT4H5M6.5S}. Returns other text unchanged.
-   *
-   * @param text a DuckDB or PostgreSQL interval, e.g. {@code 1 year -2 days 04:05:06.5}
-   */
+  /** Converts {@code 1 year -2 days 04:05:06} to {@code P1Y-2DT4H5M6S}. Keeps other text. */
   static String ofInterval(String text) {
     StringBuilder iso = new StringBuilder("P");
     String[] words = text.split(" ", -1);

@@ -38,18 +38,18 @@ abstract sealed class JdbcDatabase implements Database permits Postgres, MariaDb
   /** As {@link #run}, for databases whose statements may have several results. */
   final long runAll(Statement run, dev.signalbox.sql.split.Statement statement, ResultReader reader)
       throws SQLException, IOException {
-    long given = -1;
+    long returned = -1;
     long changed = -1;
     boolean isRows = execute(run, statement.body().text());
     while (true) {
       if (isRows) {
         try (ResultSet rows = run.getResultSet()) {
-          given = Math.max(0, given) + reader.read(new JdbcRows(this, rows));
+          returned = Math.max(0, returned) + reader.read(new JdbcRows(this, rows));
         }
       } else {
         long count = changed(run);
         if (count < 0) {
-          return given < 0 ? changed : given;
+          return returned < 0 ? changed : returned;
         }
         changed = count;
       }

@@ -25,7 +25,6 @@ public final class LimitExceeded extends RuntimeException {
     this.column = column;
   }
 
-  /** A row that is longer than {@link FrameCodec#ROW_BYTES_MAX}. */
   public static LimitExceeded ofRow(List<Value> row) {
     int largest = 0;
     for (int i = 1; i < row.size(); i++) {
@@ -41,11 +40,7 @@ public final class LimitExceeded extends RuntimeException {
         largest);
   }
 
-  /**
-   * A result exceeds the program's output limit.
-   *
-   * @param bytesMax the limit for all its results together
-   */
+  /** {@code bytesMax} is the limit for all results of the program together. */
   public static LimitExceeded ofOutput(long bytesMax) {
     return new LimitExceeded(
         String.format(
@@ -67,12 +62,10 @@ public final class LimitExceeded extends RuntimeException {
         -1);
   }
 
-  /** A value is not valid as a task output. */
   public static LimitExceeded ofTaskOutput(String name, String why) {
     return new LimitExceeded("the task output \"" + name + "\" " + why, -1);
   }
 
-  /** The column names and types together exceed the size limit of one output record. */
   public static LimitExceeded ofColumns(int count) {
     return new LimitExceeded(
         "the names and types of the "
@@ -81,11 +74,7 @@ public final class LimitExceeded extends RuntimeException {
         -1);
   }
 
-  /**
-   * Adds the row number and the column name to the message.
-   *
-   * @param row the row's number in its result, from 1
-   */
+  /** Adds the row number, from 1, and the column name to the message. */
   public LimitExceeded at(long row, List<Column> columns) {
     String place = column < 0 ? "" : ", which is in column \"" + columns.get(column).name() + "\"";
     return new LimitExceeded("row " + row + " " + getMessage() + place, -1);

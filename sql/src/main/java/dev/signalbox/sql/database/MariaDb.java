@@ -32,10 +32,7 @@ final class MariaDb extends JdbcDatabase {
   private static final Pattern SETS_CHARSET =
       Pattern.compile("(?is)(/\\*M?!\\d*\\s*)?set\\b.*?(names|character[ _]set|charset)");
 
-  /**
-   * In these charsets a character can end with a backslash byte, which defeats the driver's
-   * escaping.
-   */
+  /** Charsets whose characters can end with a backslash byte, defeating the driver's escaping. */
   private static final Pattern UNSAFE_CHARSET = Pattern.compile("(?i)big5|cp932|gb18030|gbk|sjis");
 
   private static final String DECIMAL = "DECIMAL";
@@ -116,16 +113,12 @@ final class MariaDb extends JdbcDatabase {
               + "concat(',', @@session_track_system_variables, ','),"
               + " ',character_set_client,', ','), ',character_set_results,', ','))");
     } catch (SQLException e) {
-      // Safe to ignore: a server without session_track_system_variables does not report charset
-      // changes to the driver anyway. If the connection was lost, the user's next statement reports
-      // that.
+      // A server without this variable reports no charset changes anyway. If the connection was
+      // lost, the next statement reports that.
     }
   }
 
-  /**
-   * Logs the previous statement's warnings. Called before the next statement, unless that uses
-   * ROW_COUNT(), which fetching the warnings would change.
-   */
+  /** Logs the previous statement's warnings. Fetching them changes ROW_COUNT(). */
   private void logWarnings() throws SQLException {
     Context context = maria.getContext();
     if (context.getWarning() == 0) {
@@ -143,10 +136,7 @@ final class MariaDb extends JdbcDatabase {
     context.setWarning(0);
   }
 
-  /**
-   * Runs a statement and reads all its results, because a stored procedure may return several and
-   * fail after any of them.
-   */
+  /** A stored procedure may return several results, and fail after any of them. */
   @Override
   public long run(Statement run, dev.signalbox.sql.split.Statement statement, ResultReader reader)
       throws SQLException, IOException {
@@ -292,13 +282,10 @@ final class MariaDb extends JdbcDatabase {
     for (int i = 1; i < line && lineStart >= 0; i++) {
       lineStart = body.indexOf('\n', lineStart) + 1;
     }
-    // A syntax error quotes the SQL from the error position onwards ("near '…'"), possibly
-    // truncated. Search for that text to find the position; empty text means the end of the
-    // statement.
+    // The error quotes the SQL from its position on, possibly truncated. Empty means the end.
     String near = place.group(1);
     int at = near.isEmpty() ? body.length() : body.indexOf(near, lineStart);
-    // The parser's lookahead can make the reported line one too high, so fall back to searching the
-    // whole statement.
+    // The parser's lookahead can make the reported line one too high.
     at = at < 0 ? body.indexOf(near) : at;
     boolean onlyThere = near.isEmpty() || body.indexOf(near, at + 1) < 0;
     return at >= 0 && onlyThere

@@ -110,10 +110,7 @@ final class PooledSession {
     return "select pg_catalog.set_config(" + name + ", " + literal(value) + ", false);";
   }
 
-  /**
-   * Returns a SQL expression for the text. It is hex-encoded, so that neither its content nor a
-   * session setting can change how the statement is parsed.
-   */
+  /** Hex-encodes the text, so that no content or session setting can change how it is parsed. */
   private static String literal(String text) {
     String hex = HexFormat.of().formatHex(text.getBytes(StandardCharsets.UTF_8));
     return "pg_catalog.convert_from(pg_catalog.decode('" + hex + "', 'hex'), 'UTF8')";

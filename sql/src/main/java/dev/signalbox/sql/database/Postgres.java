@@ -66,8 +66,7 @@ public final class Postgres extends JdbcDatabase {
     settings.putIfAbsent("ApplicationName", "signalbox");
     settings.putIfAbsent("connectTimeout", "20");
     settings.putIfAbsent("tcpKeepAlive", "true");
-    // Disable named prepared statements: behind a connection pooler, their names would collide with
-    // those of other clients.
+    // Behind a pooler, the names of prepared statements would collide with other clients'.
     settings.put("prepareThreshold", "0");
     PostgresSockets.install(settings);
     return new Postgres(connect("jdbc:postgresql:" + url.rest(), settings), terminal);
@@ -326,11 +325,7 @@ public final class Postgres extends JdbcDatabase {
     return styled ? (type.startsWith("_") ? "_text" : "text") : type;
   }
 
-  /**
-   * Formats the precision and scale of a NUMERIC.
-   *
-   * @param scaleBits the driver's raw scale, a signed 11-bit number
-   */
+  /** Formats a NUMERIC's precision and scale. The driver's scale is a signed 11-bit number. */
   public static String digits(int precision, int scaleBits) {
     int above = Integer.SIZE - 11;
     return "(" + precision + "," + (scaleBits << above >> above) + ")";
@@ -345,16 +340,16 @@ public final class Postgres extends JdbcDatabase {
   @Override
   public Failure failure(SQLException error, String body) {
     String state = error.getSQLState() == null ? "" : error.getSQLState();
-    ServerErrorMessage told =
+    ServerErrorMessage serverError =
         error instanceof PSQLException own ? own.getServerErrorMessage() : null;
-    if (told == null || told.getMessage() == null) {
+    if (serverError == null || serverError.getMessage() == null) {
       return Failure.withoutPlace(String.valueOf(error.getMessage()), state);
     }
-    StringBuilder message = new StringBuilder(told.getMessage());
-    append(message, "Detail", told.getDetail());
-    append(message, "Hint", told.getHint());
-    append(message, "Where", told.getWhere());
-    int position = told.getPosition();
+    StringBuilder message = new StringBuilder(serverError.getMessage());
+    append(message, "Detail", serverError.getDetail());
+    append(message, "Hint", serverError.getHint());
+    append(message, "Where", serverError.getWhere());
+    int position = serverError.getPosition();
     if (position < 1 || position > body.codePointCount(0, body.length()) + 1) {
       return Failure.withoutPlace(message.toString(), state);
     }

@@ -95,7 +95,6 @@ final class PostgresProtocol {
     flush();
   }
 
-  /** Runs text whose results are not needed. */
   void run(String sql) throws SQLException {
     query(sql);
     drain();
@@ -153,11 +152,7 @@ final class PostgresProtocol {
     copySender = Thread.ofVirtual().name("copy").start(() -> sendCopy(data.getBytes(UTF_8)));
   }
 
-  /**
-   * Waits for the next reply.
-   *
-   * @throws SQLException the server's error, after which no reply is pending
-   */
+  /** Waits for the next reply. After it throws the server's error, no reply is pending. */
   Reply next() throws SQLException {
     @Nullable SQLException error = null;
     try {
@@ -177,13 +172,11 @@ final class PostgresProtocol {
       }
     } catch (IOException e) {
       SQLException lost = lost(e);
-      // If the server sent an error before closing the connection, throw that one, because it gives
-      // the reason.
+      // Prefer the server's error, which says why it closed the connection.
       throw error == null ? lost : error;
     }
   }
 
-  /** Reads and discards the pending replies. */
   void drain() throws SQLException {
     while (pending) {
       next();

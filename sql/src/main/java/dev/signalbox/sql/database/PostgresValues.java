@@ -15,9 +15,7 @@ import org.postgresql.util.PGbytea;
 final class PostgresValues {
   private PostgresValues() {}
 
-  /**
-   * @param type the driver's type name; array types start with an underscore
-   */
+  /** {@code type} is the driver's type name. Array types start with an underscore. */
   static Value of(String text, String type) {
     return switch (type) {
       case "bool" -> new Value.Bool(text.equals("t"));

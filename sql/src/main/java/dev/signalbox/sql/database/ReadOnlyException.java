@@ -2,10 +2,7 @@ package dev.signalbox.sql.database;
 
 import java.sql.SQLException;
 
-/**
- * A statement tried to write to a database opened read-only. It had no effect and no output, so it
- * can be retried with write access.
- */
+/** A write to a read-only database. It had no effect and no output, so it can be retried. */
 public final class ReadOnlyException extends SQLException {
   private static final long serialVersionUID = 1L;
 

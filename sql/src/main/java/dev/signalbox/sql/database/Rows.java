@@ -15,10 +15,7 @@ public interface Rows {
 
   List<Value> values() throws SQLException;
 
-  /**
-   * Like {@link #values}, but keeps SQLite's text timestamps verbatim, since it compares them as
-   * text.
-   */
+  /** Like {@link #values}, but keeps SQLite's timestamps verbatim, as it compares their text. */
   default List<Value> storedValues() throws SQLException {
     return values();
   }

@@ -30,10 +30,10 @@ public final class Secrets {
   }
 
   public String mask(String text) {
-    String blotted = text;
+    String masked = text;
     for (String secret : secrets) {
-      blotted = blotted.replace(secret, "***");
+      masked = masked.replace(secret, "***");
     }
-    return blotted;
+    return masked;
   }
 }

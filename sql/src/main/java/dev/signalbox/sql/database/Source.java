@@ -33,12 +33,6 @@ public record Source(
   private static final List<Pattern> BEFORE_AT =
       List.of(Pattern.compile("//[^:@]*:(.+)@"), Pattern.compile("[:/]([^:/@]+)@"));
 
-  /**
-   * Builds the data source from the SQL process's settings.
-   *
-   * @param settings {@code SIGNALBOX_SQL_URL}, {@code _USER}, {@code _PASSWORD} and {@code
-   *     _DRIVERS}, each optional
-   */
   public static Source of(SqlOrder order, Map<String, String> settings) {
     String ordered = order.sql().datasource();
     String url = settings.getOrDefault("SIGNALBOX_SQL_URL", ordered);

@@ -43,8 +43,7 @@ record SparkQuery(String query, List<Column> columns, List<ColumnType> types) {
 
   /** Looks up the query's column types. Empty if the query should run without rewriting. */
   static Optional<SparkQuery> describe(Statement run, String query) throws SQLException {
-    // The rewritten query uses unix_micros, which Spark added in 3.1, so run the query unchanged on
-    // older versions.
+    // The rewritten query uses unix_micros, which Spark added in 3.1.
     if (run.getConnection()
         .getMetaData()
         .getDatabaseProductVersion()
@@ -77,8 +76,7 @@ record SparkQuery(String query, List<Column> columns, List<ColumnType> types) {
                 .replaceAll("\\binterval (year|month)[a-z ]*(?=[,>]|$)", "interval_year_month")
                 .replaceAll("\\binterval [a-z ]+(?=[,>]|$)", "interval_day_time"),
             Dialect.SPARK);
-    // Fall back to JSON for unparsable types: Spark abbreviates wide structs, and does not quote
-    // field names.
+    // A type can be unparsable: Spark abbreviates wide structs, and does not quote field names.
     return (name.contains("<") && !isKnown(type)) ? ColumnType.of(TypeId.JSON) : type;
   }
 

@@ -46,11 +46,9 @@ final class Sqlite extends JdbcDatabase {
       System.setProperty("org.sqlite.lib.path", library);
     }
     Properties settings = new Properties();
-    // SQLite allows one writer at a time, so wait for another task's lock instead of failing at
-    // once.
+    // SQLite allows one writer at a time, so wait for another task's lock.
     settings.setProperty("busy_timeout", BUSY_WAIT_MS);
-    // Make the path absolute: the driver would resolve it against the JVM's initial directory
-    // instead of the task's working directory.
+    // The driver would resolve a relative path against the JVM's initial directory.
     boolean plain = !path.isEmpty() && !path.startsWith(":") && !path.startsWith("file:");
     String absolute = plain ? Workdir.resolve(path) : path;
     Connection connection = JDBC.createConnection(JDBC.PREFIX + absolute, settings);
@@ -65,10 +63,7 @@ final class Sqlite extends JdbcDatabase {
     return Dialect.SQLITE;
   }
 
-  /**
-   * Declares the parameters as a table: {@code select value from signalbox_params where name =
-   * 'name'}.
-   */
+  /** Declares the parameters as the table {@code signalbox_params}. */
   @Override
   public void declare(Map<String, String> params) throws SQLException {
     if (params.isEmpty()) {

@@ -28,7 +28,6 @@ public final class Workdir {
     return current;
   }
 
-  /** Changes the process's working directory, unless it is already the given one. */
   public void change(String directory) throws RejectedException {
     if (directory.equals(current)) {
       return;
@@ -41,9 +40,7 @@ public final class Workdir {
     current = directory;
   }
 
-  /**
-   * Resolves a path against the real working directory, because the JVM still uses the initial one.
-   */
+  /** Resolves against the real working directory, because the JVM still uses the initial one. */
   static String resolve(String path) {
     try {
       return Files.readSymbolicLink(Path.of("/proc/self/cwd")).resolve(path).toString();
@@ -52,10 +49,7 @@ public final class Workdir {
     }
   }
 
-  /**
-   * The native chdir call. It is in a separate class, so that a process that never changes its
-   * directory need not load it.
-   */
+  /** A separate class, so that a process that never changes its directory need not load it. */
   private static final class Native {
     // The restricted call is safe: the launcher script enables native access, and the path's native
     // memory stays allocated for the whole call.

@@ -15,10 +15,7 @@ import java.util.Optional;
  */
 public record AttributeSpec(
     String name, Type type, Values values, String defaultValue, String description) {
-  /**
-   * The type of an attribute's value. List types also accept a single value, and a list of strings
-   * can be written as "a,b".
-   */
+  /** List types also accept a single value, and a list of strings can be written as "a,b". */
   public enum Type {
     INTEGER("an integer"),
     NUMBER("a number"),
@@ -28,16 +25,10 @@ public record AttributeSpec(
     NUMBERS("a list of numbers"),
     TEXTS("a list of strings"),
     CLASS("a value of the label"),
-    /**
-     * A list such as {@code [age = 1, debt = -1]}. A list of plain numbers is also accepted, and
-     * its meaning depends on the attribute.
-     */
+    /** {@code [age = 1, debt = -1]}, or plain numbers whose meaning depends on the attribute. */
     NAMED_NUMBERS("a list of `name = number`, with numbers"),
     GROUPS("a list of lists of columns"),
-    /**
-     * An attribute that only configures SQLFlow's own infrastructure. It is accepted, so that SQL
-     * written for SQLFlow runs, and a notice says that it has no effect.
-     */
+    /** Configures SQLFlow's infrastructure. Accepted with a notice, for compatibility. */
     IGNORED("ignored");
 
     private final String phrase;

@@ -25,11 +25,7 @@ public final class Attributes {
   private final List<Attribute> given;
   private final List<AttributeSpec> catalog;
 
-  /**
-   * Checks the attributes against a catalog.
-   *
-   * @throws ExtendedException if one is unknown, repeated or has a wrong value
-   */
+  /** Throws {@link ExtendedException} for an unknown, repeated or invalid attribute. */
   public Attributes(List<Attribute> given, List<AttributeSpec> catalog) {
     this.given = List.copyOf(given);
     this.catalog = List.copyOf(catalog);
@@ -68,8 +64,7 @@ public final class Attributes {
   private ExtendedException unknown(Name key) {
     List<String> names = catalog.stream().map(AttributeSpec::name).toList();
     String leaf = leaf(key.text());
-    // Suggest a similar attribute. Also compare names without their prefixes, because a missing or
-    // wrong prefix is the usual mistake: n_classes for model.n_classes.
+    // A missing or wrong prefix is the usual mistake: n_classes for model.n_classes.
     String advice =
         Optional.of("train.num_boost_round")
             .filter(rounds -> leaf.equals("n_estimators") && names.contains(rounds))
@@ -214,9 +209,7 @@ public final class Attributes {
     return groupItems(value(name)).stream().map(Attributes::items).toList();
   }
 
-  /**
-   * Also parses XGBoost's string form of nested lists. A malformed string becomes the only item.
-   */
+  /** Also parses XGBoost's string form of nested lists. A malformed string is the only item. */
   static List<Expression> groupItems(Expression value) {
     if (!(value instanceof Text(String text, _))) {
       return items(value);

@@ -4,11 +4,7 @@ package dev.signalbox.sql.extended;
 public final class Checker {
   private Checker() {}
 
-  /**
-   * Validates a statement.
-   *
-   * @throws ExtendedException at the first problem
-   */
+  /** Throws {@link ExtendedException} at the first problem. */
   public static void check(ExtendedStatement statement) {
     Attributes attributes = Attributes.of(statement);
     if (statement instanceof ExtendedStatement.Train train) {

@@ -2,10 +2,7 @@ package dev.signalbox.sql.extended;
 
 import java.util.List;
 
-/**
- * The WITH attributes for training a KMeans model. The first three exist for compatibility with
- * SQLFlow.
- */
+/** The attributes of KMeans. The first three exist for compatibility with SQLFlow. */
 final class ClusterAttributes {
   static final List<AttributeSpec> ALL =
       List.of(

@@ -11,9 +11,7 @@ import java.util.List;
 
 /** Checks the functions of a COLUMN clause. Whether they fit the data is checked in training. */
 final class ColumnFunctions {
-  /**
-   * The column functions. The first parameter is the input column, and any second one is numeric.
-   */
+  /** The first parameter is the input column, and any second one is numeric. */
   private enum Signature {
     DENSE(1, 4, "column[, shape, delimiter, type]"),
     SPARSE(2, 6, "column, shape[, delimiter, type, pair_delimiter, key_type]"),

@@ -51,11 +51,7 @@ public enum Estimator {
     return isXgboost() ? TreeAttributes.of(this) : NetAttributes.of(this);
   }
 
-  /**
-   * Finds an estimator by name, ignoring case.
-   *
-   * @throws ExtendedException if it is not supported
-   */
+  /** Finds an estimator by name, ignoring case, or throws {@link ExtendedException}. */
   public static Estimator of(Expression.Name name) {
     for (Estimator estimator : values()) {
       if (estimator.label.equalsIgnoreCase(name.text())) {

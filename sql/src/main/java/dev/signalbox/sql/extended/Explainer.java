@@ -21,11 +21,7 @@ public enum Explainer {
     return label;
   }
 
-  /**
-   * Finds an explainer by name, ignoring case.
-   *
-   * @throws ExtendedException if there is none
-   */
+  /** Finds an explainer by name, ignoring case, or throws {@link ExtendedException}. */
   public static Explainer of(Expression.Name name) {
     for (Explainer explainer : values()) {
       if (explainer.label.equalsIgnoreCase(name.text())) {

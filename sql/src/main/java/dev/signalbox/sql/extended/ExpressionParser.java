@@ -18,10 +18,7 @@ final class ExpressionParser {
   static final int DEPTH_MAX = 32;
   static final int OPERATORS_MAX = 500;
 
-  /**
-   * The binary operators, from the lowest precedence to the highest. An operator is listed before
-   * any that is its prefix, so that the longest match wins.
-   */
+  /** By rising precedence. An operator precedes its prefixes, so that the longest match wins. */
   private static final List<List<String>> OPERATORS =
       List.of(
           List.of("OR"),

@@ -6,12 +6,9 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.Stream;
 
-/**
- * A parsed statement of SQLFlow's extended syntax, such as SELECT … TO TRAIN. Each {@code select}
- * is the query before TO, as it was written.
- */
+/** A parsed statement of SQLFlow's extended syntax, such as SELECT … TO TRAIN. */
 public sealed interface ExtendedStatement {
-  /** The query before the TO clause; empty for SHOW TRAIN. */
+  /** The query before the TO clause, as it was written; empty for SHOW TRAIN. */
   String select();
 
   /** Whether the statement ends with OVERWRITE, which allows it to replace any table. */
@@ -55,9 +52,7 @@ public sealed interface ExtendedStatement {
       OptionalInt keptVersions,
       boolean overwrite)
       implements ExtendedStatement {
-    /**
-     * For KMeans, the implied TO PREDICT that writes each row's cluster to {@code idx_table_name}.
-     */
+    /** For KMeans, the implied TO PREDICT that writes the clusters to {@code idx_table_name}. */
     public Optional<Predict> assignment() {
       return attributes.stream()
           .filter(each -> each.key().text().equalsIgnoreCase("idx_table_name"))

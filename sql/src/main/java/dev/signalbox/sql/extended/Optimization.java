@@ -32,11 +32,7 @@ public record Optimization(String variable, List<String> keys, VariableType type
     keys = List.copyOf(keys);
   }
 
-  /**
-   * Checks a statement as far as is possible without its rows.
-   *
-   * @throws ExtendedException at the first problem
-   */
+  /** Checks a statement without its rows. Throws {@link ExtendedException} for a problem. */
   public static Optimization of(Optimize statement) {
     Attributes attributes = Attributes.of(statement);
     if (!attributes.has("variables") || !attributes.has("var_type")) {

@@ -25,10 +25,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/**
- * Parses the clauses from TO onwards; the database parses the query before them. {@link Checker}
- * checks the result.
- */
+/** Parses the clauses from TO onwards. The database parses the query before them. */
 public final class Parser {
   static final int CLAUSE_CHARS_MAX = 1 << 20;
   private static final int VERSIONS_MAX = 100;
@@ -62,11 +59,7 @@ public final class Parser {
     }
   }
 
-  /**
-   * Parses an extended statement of a program.
-   *
-   * @throws ExtendedException at the first syntax error
-   */
+  /** Throws {@link ExtendedException} at the first syntax error. */
   public static ExtendedStatement parse(String program, Statement statement, Dialect dialect) {
     int start = statement.body().startOffset();
     ExtendedSql clause =
@@ -91,11 +84,7 @@ public final class Parser {
     return parsed;
   }
 
-  /**
-   * Rejects a {@code SELECT … TO RUN image INTO table} whose query reads one of its output tables.
-   * The check relies on the SQL text alone, because the container writes those tables directly,
-   * bypassing this process.
-   */
+  /** Rejects a TO RUN whose query, judging by its text, reads one of its output tables. */
   private static void requireUnread(Run run, Dialect dialect) {
     for (List<String> read : TableReferences.in(run.select(), dialect)) {
       for (Name table : run.tables()) {
@@ -199,10 +188,7 @@ public final class Parser {
     return in.acceptWord("OVERWRITE");
   }
 
-  /**
-   * Parses a COLUMN clause, which lists a model's features. Skips {@code *}, because the selected
-   * columns are features by default.
-   */
+  /** Skips {@code *}, because the selected columns are features by default. */
   private List<Expression> columns() {
     List<Expression> columns = new ArrayList<>();
     do {
@@ -254,10 +240,7 @@ public final class Parser {
     return new Attribute(key, ExpressionParser.value(in));
   }
 
-  /**
-   * Parses an optional {@code LABEL column} clause. The column may itself be called "label" without
-   * quotes, although that word is reserved.
-   */
+  /** The column may itself be called "label" without quotes, although that word is reserved. */
   private Optional<Name> label() {
     if (!in.acceptKeyword("LABEL")) {
       return Optional.empty();

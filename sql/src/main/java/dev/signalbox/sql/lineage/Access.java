@@ -6,11 +6,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The tables and views that a statement names. Excludes those used through views, triggers or
- * functions.
- *
- * @param reads those that it reads
- * @param writes those that it creates, changes or drops
+ * The tables and views that a statement reads, and those that it creates, changes or drops.
+ * Excludes those used through views, triggers or functions.
  */
 public record Access(Set<TableName> reads, Set<TableName> writes) {
   public Access {

@@ -9,10 +9,7 @@ import net.sf.jsqlparser.parser.Node;
 import net.sf.jsqlparser.parser.feature.Feature;
 import net.sf.jsqlparser.statement.Statement;
 
-/**
- * Runs JSqlParser with size, depth and time limits, because it is recursive and can be slow. A
- * statement beyond the limits is not parsed.
- */
+/** Runs JSqlParser with size, depth and time limits, as it is recursive and can be slow. */
 final class BoundedParser implements AutoCloseable {
   private static final int CHARS_MAX = 64 * 1024;
   private static final int PARENTHESES_MAX = 30;

@@ -7,16 +7,9 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * Which statements of a program depend on which, by the tables that they name.
- *
- * @param nodes one for each statement, in the program's order
- */
+/** A program's statements in order, with the dependencies that their tables imply. */
 public record DependencyGraph(List<Node> nodes) {
-  /**
-   * The most statements that are analyzed, because the analysis takes quadratic time. In a longer
-   * program, each statement simply depends on the previous one.
-   */
+  /** The analysis takes quadratic time, so a longer program is treated as a chain. */
   private static final int STATEMENTS_MAX = 2_000;
 
   private static final String TOO_LONG =
@@ -46,12 +39,7 @@ public record DependencyGraph(List<Node> nodes) {
     }
   }
 
-  /**
-   * A dependency on an earlier statement.
-   *
-   * @param on the number of that statement
-   * @param why the reason shown to the user
-   */
+  /** A dependency on the earlier statement number {@code on}, with a reason for the user. */
   public record Edge(int on, String why) {}
 
   public DependencyGraph {

@@ -10,9 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 
-/**
- * The tables in a statement's FROM clauses, without files, functions and common table expressions.
- */
+/** The tables in FROM clauses, without files, functions and common table expressions. */
 final class FromClauses {
   private static final Set<String> ENDS =
       Terms.keywords(

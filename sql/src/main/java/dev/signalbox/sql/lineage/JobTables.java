@@ -34,9 +34,7 @@ public final class JobTables {
   private final Function<TaskSpec, Optional<Dialect>> dialects;
   private final Function<String, String> largeFiles;
 
-  /**
-   * Caches the tables of each SQL text, because all tasks expanded from one loop have the same SQL.
-   */
+  /** A cache, because all tasks expanded from one loop have the same SQL. */
   private final Map<Program, TableUse> scanned = new HashMap<>();
 
   private Map<String, byte[]> files = Map.of();
@@ -73,10 +71,7 @@ public final class JobTables {
     return job.withTasks(tasks.stream().map(task -> withCheckedTables(withTables, task)).toList());
   }
 
-  /**
-   * If this task runs the data quality checks of other tasks, records it as a producer of the
-   * tables that those tasks write. Returns any other task unchanged.
-   */
+  /** Records a task that runs other tasks' data checks as a producer of the tables they write. */
   private static TaskSpec withCheckedTables(JobSpec job, TaskSpec task) {
     if (!CheckedTasks.isChecker(task)) {
       return task;

@@ -23,12 +23,7 @@ final class SqlTree {
   /** Maps aliases to tables: {@code update o set … from orders o} changes orders. */
   private final Map<String, TableName> aliases = new HashMap<>();
 
-  /**
-   * Collects the tables of a parsed statement.
-   *
-   * @param changes whether the statement writes its top-level tables, such as the target of an
-   *     INSERT
-   */
+  /** With {@code changes}, the top-level tables are written, as is the target of an INSERT. */
   SqlTree(Node statement, boolean changes) {
     walk(statement, Set.of(), changes);
   }
@@ -41,10 +36,7 @@ final class SqlTree {
             .collect(Collectors.toSet()));
   }
 
-  /**
-   * @param outer the names that enclosing WITH clauses define, which are not tables
-   * @param changes whether the tables that the node itself names are written
-   */
+  /** {@code outer} has the names that enclosing WITH clauses define, which are not tables. */
   private void walk(Node node, Set<String> outer, boolean changes) {
     Set<String> defined = new HashSet<>(outer);
     for (int i = 0; i < node.jjtGetNumChildren(); i++) {

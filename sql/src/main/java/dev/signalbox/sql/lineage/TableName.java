@@ -3,11 +3,7 @@ package dev.signalbox.sql.lineage;
 import java.util.List;
 import java.util.Locale;
 
-/**
- * A table's or a view's name as a statement writes it.
- *
- * @param parts without quotes, e.g. schema and table
- */
+/** A table's or a view's name, as unquoted parts such as schema and table. */
 public record TableName(List<String> parts) {
   public TableName {
     parts = List.copyOf(parts);

@@ -58,10 +58,7 @@ final class TableUse {
     return writes.stream();
   }
 
-  /**
-   * Whether TO TRAIN or the like uses the table for a model or result. Such a table may be in
-   * another data source.
-   */
+  /** Whether the table holds a model or its result, and so may be in another data source. */
   boolean isModelOrResult(String table) {
     return modelsAndResults.contains(table);
   }
@@ -149,8 +146,7 @@ final class TableUse {
         found = changeRows(at, from) && !terms.is(at - 1, "(");
       }
     }
-    // Record SELECT … INTO as a table write. Skip it in a procedural block, where it sets a
-    // variable instead, except on SQL Server.
+    // In a procedural block, SELECT … INTO sets a variable, except on SQL Server.
     if (!found && terms.is(0, "SELECT", "WITH") && (!inBlock || dialect == Dialect.SQLSERVER)) {
       selectInto(terms.find(0, "INTO") + 1);
     }

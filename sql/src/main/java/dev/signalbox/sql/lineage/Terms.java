@@ -11,10 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
-/**
- * A statement's tokens, with each qualified name merged into one. Out-of-range positions are
- * allowed.
- */
+/** A statement's tokens, with qualified names merged. Positions may be out of range. */
 final class Terms {
   /** A token read as an upper-case keyword and as a lower-case name; empty where invalid. */
   private record Term(String keyword, String name) {}
@@ -105,7 +102,6 @@ final class Terms {
     return size();
   }
 
-  /** Reads a comma-separated list of names. */
   List<String> names(int from) {
     List<String> names = new ArrayList<>(List.of(name(from)));
     for (int at = from + 1; is(at, ","); at += 2) {

@@ -1,16 +1,8 @@
 package dev.signalbox.sql.split;
 
-/**
- * Consumes a statement's tokens, and decides whether a semicolon ends the statement or is part of
- * its body. Each statement has its own instance.
- */
+/** Consumes one statement's tokens, and decides whether a semicolon ends it. */
 sealed interface Body permits BatchBody, CompoundBody, PlainBody, PostgresBody, TriggerBody {
-  /**
-   * Consumes the next token.
-   *
-   * @param word an upper-case word, a punctuation character, or empty for other tokens, such as
-   *     strings and quoted names
-   */
+  /** Consumes an upper-case word, a punctuation character, or "" for any other token. */
   void token(String word);
 
   /** Whether a semicolon at this point ends the statement. Otherwise it counts as a token. */

@@ -97,10 +97,7 @@ final class CompoundBody implements Body {
   /** Whether a statement within the routine's body may begin at the next token. */
   private boolean atStart;
 
-  /**
-   * Whether enough of a routine's or handler's header has been read that its body may begin at any
-   * following word.
-   */
+  /** Whether a routine's or handler's body may begin at any following word. */
   private boolean armed;
 
   private boolean pendingBegin;

@@ -1,11 +1,8 @@
 package dev.signalbox.sql.split;
 
 /**
- * The data lines after a {@code COPY … FROM STDIN}, up to a line with only {@code \.}.
- *
- * @param start the start offset of the first line
- * @param end the end offset of the last line
- * @param markEnd the end offset of the terminator line
+ * The offsets of the data lines after a {@code COPY … FROM STDIN}.
+ * @param markEnd the end of the terminator, a line with only {@code \.}
  * @param defect the error message; empty if there is none
  */
 record CopyData(int start, int end, int markEnd, String defect) {

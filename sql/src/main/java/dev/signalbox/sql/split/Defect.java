@@ -1,9 +1,4 @@
 package dev.signalbox.sql.split;
 
-/**
- * A syntax problem that prevents splitting a program correctly.
- *
- * @param place where the problem starts
- * @param message what is wrong and what to do
- */
+/** A syntax problem that prevents splitting a program correctly, and where it starts. */
 public record Defect(TextPosition place, String message) {}

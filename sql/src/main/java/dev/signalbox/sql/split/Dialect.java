@@ -145,13 +145,10 @@ public enum Dialect {
   }
 
   enum Feature {
-    /** Block comments can be nested. */
     NESTED_COMMENTS,
-    /** A {@code #} starts a comment up to the line's end. */
     HASH_COMMENTS,
     /** A {@code #} starts a comment only before a space or an exclamation mark. */
     HASH_SPACE_COMMENTS,
-    /** {@code //} starts a comment up to the line's end. */
     SLASH_COMMENTS,
     /** {@code --} is a comment only before a space; {@code 1--1} is arithmetic. */
     DASHES_NEED_SPACE,
@@ -179,9 +176,7 @@ public enum Dialect {
     TRIPLE_QUOTES,
     /** {@code q'[…]'}. */
     QUOTE_OPERATOR,
-    /**
-     * {@code DELIMITER}, {@code \g} and {@code \G}, which the client handles instead of the server.
-     */
+    /** {@code DELIMITER}, {@code \g} and {@code \G}, which the client handles. */
     CLIENT_COMMANDS
   }
 }

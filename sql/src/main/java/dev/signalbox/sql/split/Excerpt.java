@@ -11,11 +11,7 @@ public final class Excerpt {
     return of(program, lineStart, place.offset(), place.line());
   }
 
-  /**
-   * Formats the source line and, if the offset is known, a caret line. Each ends with a newline.
-   *
-   * @param offset the position in the program; -1 if only the line is known
-   */
+  /** Each line ends with a newline. An {@code offset} of -1 omits the line with the caret. */
   public static String of(String program, int lineStart, int offset, int line) {
     StringBuilder text = new StringBuilder();
     int newline = program.indexOf('\n', lineStart);

@@ -4,11 +4,8 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * The clause that makes a statement an extended one: {@code SELECT … TO TRAIN …}, {@code SHOW TRAIN
- * …}.
- *
- * @param verb what is to be done with the model
- * @param place where the clause begins in the program: at its TO or its SHOW
+ * The clause, such as TO TRAIN or SHOW TRAIN, that makes a statement an extended one.
+ * @param place the position of its first word in the program
  */
 public record ExtendedSql(Verb verb, TextPosition place) {
   public enum Verb {

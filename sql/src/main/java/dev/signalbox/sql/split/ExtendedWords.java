@@ -44,8 +44,7 @@ final class ExtendedWords {
       return;
     }
     if (first == First.SHOW) {
-      // Require a third word, the model's name: SHOW TRAIN alone may be ordinary SQL that shows a
-      // setting named "train".
+      // Require the model's name: SHOW TRAIN alone may show a setting named "train".
       if (train && words == 3) {
         found = new Found(Verb.SHOW_TRAIN, firstAt);
       }

@@ -37,7 +37,6 @@ final class Lexer {
     backslashes = true;
   }
 
-  /** Resets the per-statement state. */
   void endStatement() {
     backslashes = false;
     codeComment = false;
@@ -221,10 +220,7 @@ final class Lexer {
     return unclosed(at, "quote (" + quote + ")");
   }
 
-  /**
-   * Returns the end of a triple-quoted string. A quote after a backslash never ends it, even in
-   * BigQuery's raw strings.
-   */
+  /** A quote after a backslash never ends the string, even in BigQuery's raw strings. */
   private int tripleQuoteEnd(int at) {
     String quotes = program.substring(at, at + 3);
     for (int i = at + 3; i < length; i += follows(i, '\\') ? 2 : 1) {

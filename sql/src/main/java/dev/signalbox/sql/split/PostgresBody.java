@@ -9,10 +9,7 @@ final class PostgresBody implements Body {
     UNKNOWN,
     ROUTINE,
     RULE,
-    /**
-     * A COPY statement. It is tracked because COPY FROM STDIN is followed by data lines, which are
-     * not SQL.
-     */
+    /** COPY FROM STDIN is followed by data lines, which are not SQL. */
     COPY,
     OTHER
   }

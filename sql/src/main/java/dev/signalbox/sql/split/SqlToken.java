@@ -4,12 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/**
- * A piece of a statement that is neither blank nor comment.
- *
- * @param text as it is written
- * @param offset of its first character in the statement
- */
+/** A token as written, and its offset in the statement. Blanks and comments are not tokens. */
 public record SqlToken(Type type, String text, int offset) {
   public enum Type {
     WORD,
@@ -32,7 +27,6 @@ public record SqlToken(Type type, String text, int offset) {
     return first(statement, dialect, Integer.MAX_VALUE);
   }
 
-  /** Returns up to {@code count} tokens from the start of a statement. */
   public static List<SqlToken> first(String statement, Dialect dialect, int count) {
     Words words = new Words(statement, dialect);
     List<SqlToken> tokens = new ArrayList<>();

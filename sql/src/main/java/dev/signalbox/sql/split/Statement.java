@@ -22,12 +22,8 @@ public record Statement(int number, Kind kind, Part part, Part body, String data
   }
 
   /**
-   * A piece of the program.
-   *
-   * @param startOffset of its first character, in chars from 0
-   * @param endOffset after its last character
-   * @param line where it starts, from 1
-   * @param text its characters
+   * A piece of the program. Offsets count chars from 0, and the end is exclusive. {@code line} is
+   * its first line, from 1.
    */
   public record Part(int startOffset, int endOffset, int line, String text) {}
 }

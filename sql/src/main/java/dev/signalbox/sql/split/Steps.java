@@ -9,10 +9,7 @@ import java.util.regex.Pattern;
  * in strings and comments, which is safe: a false match only keeps statements in one step.
  */
 public final class Steps {
-  /**
-   * The most steps (groups of statements) that a program is split into, because each takes seconds
-   * to start. The last step gets all remaining statements.
-   */
+  /** Each step takes seconds to start. The last one gets all remaining statements. */
   static final int STEPS_MAX = 50;
 
   private static final List<Integer> ONE = List.of(1);
@@ -43,22 +40,16 @@ public final class Steps {
 
   private Steps() {}
 
-  /**
-   * The number of the first statement of each step.
-   *
-   * @param database its kind, as URLs name it
-   */
+  /** The number of each step's first statement. {@code database} is the scheme of a URL. */
   public static List<Integer> of(String program, String database) {
     return switch (database) {
       case "postgresql", "postgres" -> of(program, Dialect.POSTGRES);
       case "mysql", "mariadb" -> {
-        // Without connecting, we cannot tell MySQL from MariaDB, so split the program only if both
-        // dialects give the same steps.
+        // Without connecting, we cannot tell MySQL from MariaDB.
         List<Integer> steps = of(program, Dialect.MYSQL);
         yield steps.equals(of(program, Dialect.MARIADB)) ? steps : ONE;
       }
-      // Keep the program in one step for other databases: they are embedded, or we do not know
-      // which of their statements leave session state.
+      // Other databases are embedded, or we do not know which statements leave session state.
       default -> ONE;
     };
   }

@@ -10,10 +10,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/**
- * Finds the names in a query's FROM clauses. Unlike a parser, it accepts the syntax of any
- * database.
- */
+/** Finds the names in a query's FROM clauses. Unlike a parser, it accepts any dialect. */
 public final class TableReferences {
   private static final Pattern BEGINS =
       Pattern.compile("FROM|JOIN|STRAIGHT_JOIN|TABLE|PIVOT|UNPIVOT|SUMMARIZE");

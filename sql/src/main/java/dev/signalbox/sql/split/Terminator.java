@@ -35,7 +35,6 @@ final class Terminator {
     this.batchLine = BatchBody.line(dialect);
   }
 
-  /** Whether the current delimiter is the semicolon. */
   boolean semicolon() {
     return delimiter.equals(";");
   }
@@ -61,11 +60,7 @@ final class Terminator {
     return batchLine.isEmpty() ? at : batchLineEnd(at);
   }
 
-  /**
-   * Returns the end of the client command at {@code at}, or {@code at} if there is none.
-   *
-   * @param between whether the position is between statements; only psql allows commands inside one
-   */
+  /** Like {@link #end}, for a client command. Unless {@code between} statements, only psql's. */
   int commandEnd(int at, boolean between) {
     if (dialect == Dialect.POSTGRES && program.charAt(at) == '\\') {
       return psqlCommandEnd(at, between);

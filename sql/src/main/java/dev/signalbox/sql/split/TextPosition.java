@@ -8,7 +8,6 @@ package dev.signalbox.sql.split;
  * @param column from 1, in code points
  */
 public record TextPosition(int offset, int line, int column) {
-  /** Computes the line and column by scanning the program up to the offset. */
   public static TextPosition of(String program, int offset) {
     int line = 1;
     int lineStart = 0;

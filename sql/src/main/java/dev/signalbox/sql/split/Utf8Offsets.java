@@ -10,11 +10,7 @@ public final class Utf8Offsets {
     this.text = text;
   }
 
-  /**
-   * Returns the number of UTF-8 bytes before an offset.
-   *
-   * @param offset in chars; must not split a surrogate pair or be less than in the previous call
-   */
+  /** The offset must not split a surrogate pair, or be less than in the previous call. */
   public int of(int offset) {
     if (offset < chars) {
       throw new IllegalArgumentException("offset " + offset + " was passed: " + chars);

@@ -9,20 +9,15 @@ import java.util.concurrent.TimeUnit;
  * periodic task running. The JDK's executor stores the failure in a future, and cancels the task.
  */
 public final class Scheduler extends ScheduledThreadPoolExecutor {
-  /** Creates a scheduler with one daemon thread. */
   public Scheduler(String name) {
     super(1, Thread.ofPlatform().daemon().name(name).factory());
   }
 
-  /** Creates a scheduler with numbered daemon threads. */
   public Scheduler(String prefix, int threads) {
     super(threads, Thread.ofPlatform().daemon().name(prefix, 1).factory());
   }
 
-  /**
-   * Schedules a task and reports its failure. The superclass implements {@link #execute} with this
-   * method, so that needs no override.
-   */
+  /** The superclass implements {@link #execute} with this method, so that needs no override. */
   @Override
   public ScheduledFuture<?> schedule(Runnable task, long delay, TimeUnit unit) {
     return super.schedule(reporting(task), delay, unit);
@@ -45,8 +40,7 @@ public final class Scheduler extends ScheduledThreadPoolExecutor {
       try {
         task.run();
       } catch (RuntimeException | Error e) {
-        // Ignore exceptions after shutdown, because its interrupt can make a task throw anything.
-        // Errors are always reported.
+        // The interrupt of a shutdown can make a task throw any exception.
         if (e instanceof Error || !isShutdown()) {
           Uncaught.report(e);
         }

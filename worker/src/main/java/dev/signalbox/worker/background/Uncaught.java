@@ -16,9 +16,7 @@ public final class Uncaught {
     thread.getUncaughtExceptionHandler().uncaughtException(thread, failure);
   }
 
-  /**
-   * Reports any {@link Error} from a stage, or its callbacks, whose result is otherwise ignored.
-   */
+  /** Reports any {@link Error} from a stage, or its callbacks, whose result is ignored. */
   public static void watch(CompletionStage<?> stage) {
     stage.whenComplete((_, failure) -> reportErrorIn(failure));
   }

@@ -18,10 +18,7 @@ import java.util.stream.Stream;
 
 /** Reads the dataset updates and the events that a task announces in its outputs. */
 public final class Announcements {
-  /**
-   * The name of the task output in which a task reports that it updated a dataset. If the task
-   * writes this output several times, a suffix on the name keeps the values apart.
-   */
+  /** The task output that reports a dataset update. Repeated ones get a suffix. */
   public static final String OUTPUT = "signalbox_update";
 
   private static final List<String> KEYS =
@@ -70,10 +67,7 @@ public final class Announcements {
     values.put(plain ? "%s_%04x".formatted(name, values.size()) : name, json);
   }
 
-  /**
-   * Whether the text contains a secret. JSON is also decoded and searched recursively, including
-   * JSON inside strings, because escape sequences would hide a secret from a plain search.
-   */
+  /** Also decodes JSON, even within strings, because escape sequences would hide a secret. */
   private static boolean hasSecret(String text, List<String> secrets, int depth) {
     if (secrets.isEmpty()) {
       return false;
@@ -89,11 +83,7 @@ public final class Announcements {
                 .anyMatch(part -> hasSecret(TypedValue.ofJson(part).text(), secrets, depth + 1)));
   }
 
-  /**
-   * Parses the dataset updates in task outputs, ignoring duplicates.
-   *
-   * @throws IllegalArgumentException with a message for users
-   */
+  /** Parses the distinct dataset updates. An IllegalArgumentException's message is for users. */
   public static DatasetReport in(Map<String, String> values) {
     List<Item> items =
         values.entrySet().stream()
@@ -109,7 +99,6 @@ public final class Announcements {
                 .toList());
   }
 
-  /** Returns the task outputs other than dataset updates and events. */
   public static Values without(Values values) {
     return values.filter(name -> !isOutput(name));
   }

@@ -187,9 +187,8 @@ final class ArtifactMerge {
     }
 
     /**
-     * Takes from this archive the files that its task received and left unchanged, unless another
-     * archive has supplied them. This matters when the archive of their original writer is not an
-     * input.
+     * Takes the files that this archive's task received and left unchanged, unless another archive
+     * has supplied them. The archive of their original writer may not be an input.
      */
     void applyUnchanged() throws IOException {
       Predicate<String> missing =
@@ -216,8 +215,7 @@ final class ArtifactMerge {
       if (claim != null && !claim.deleted()) {
         throw conflict(claim.task(), name);
       }
-      // Apply the upstream task's deletion only if all upstream archives are being merged.
-      // Otherwise the file at this path may not be the one that the task deleted.
+      // Unless all upstream archives are merged, this may not be the file that the task deleted.
       if (!inPlace && isFile(name) && hasAllUpstream()) {
         Files.delete(directory.resolve(name));
       }

@@ -5,19 +5,13 @@ import dev.signalbox.core.run.Outcome;
 
 /**
  * Receives an engine's attempt events. Calls for one attempt are ordered and never concurrent, but
- * may be repeated after a reconnection or restart. Implementations must not block or throw.
+ * may be repeated after a reconnection or restart. Implementations must not block or throw. Times
+ * are wall time in epoch milliseconds.
  */
 public interface AttemptListener {
-  /**
-   * Reports to users why the attempt has not started. Each call is logged, so report only changes.
-   */
+  /** Tells users why the attempt has not started. Each call is logged: report only changes. */
   default void waiting(AttemptKey key, String why) {}
 
-  /**
-   * Reports that the attempt has started.
-   *
-   * @param startedMs wall time in epoch milliseconds
-   */
   void started(AttemptKey key, long startedMs);
 
   /** Reports that the attempt's output file has at least this many bytes of complete records. */
@@ -25,9 +19,7 @@ public interface AttemptListener {
 
   /**
    * Reports that the attempt and all its processes have ended, and its output file is complete.
-   *
-   * @param outputBytes the file's final length; 0 if there is no file
-   * @param endedMs wall time in epoch milliseconds
+   * {@code outputBytes} is the file's length, or 0 if there is no file.
    */
   void ended(AttemptKey key, Outcome outcome, long outputBytes, long endedMs);
 

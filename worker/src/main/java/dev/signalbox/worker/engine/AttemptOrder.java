@@ -48,8 +48,7 @@ public record AttemptOrder(
   /** The variable that names the directory of the job's bundled files. SQL programs get it too. */
   public static final String ASSETS = "SIGNALBOX_ASSETS";
 
-  // If there are secrets, assets get a separate subdirectory, so that copying them copies no
-  // secret.
+  // With secrets, assets get their own subdirectory, so that copying them copies no secret.
   private static final String ASSETS_PART = "assets";
   private static final String SECRETS_PART = "secrets";
 
@@ -75,21 +74,14 @@ public record AttemptOrder(
         false);
   }
 
-  /**
-   * Returns a copy with these files.
-   *
-   * @param assets file contents by path
-   * @param secrets secret values, by the variable that will hold each file's path
-   */
+  /** Replaces all files. Assets are keyed by path, and secrets as in {@link #withSecretFiles}. */
   public AttemptOrder withFiles(Map<String, byte[]> assets, Map<String, String> secrets) {
     return new AttemptOrder(
             key, job, task, params, output, assets, Set.of(), policy, lease, source, logTimes)
         .withSecretFiles(secrets);
   }
 
-  /**
-   * Returns a copy with more secret files, keyed by the variable that will hold each file's path.
-   */
+  /** Adds secret files, keyed by the variable that will hold each file's path. */
   public AttemptOrder withSecretFiles(Map<String, String> secrets) {
     AttemptOrder order = this;
     for (Map.Entry<String, String> secret : secrets.entrySet()) {
@@ -130,7 +122,6 @@ public record AttemptOrder(
     return withTask(task.withEnv(env));
   }
 
-  /** Returns a copy with an additional secret file, whose path will be in {@code variable}. */
   public AttemptOrder withSecretFile(String variable, byte[] content) {
     Map<String, byte[]> all = new TreeMap<>();
     files.forEach(
@@ -162,9 +153,7 @@ public record AttemptOrder(
     return assets;
   }
 
-  /**
-   * Returns a copy that uses the assets in this directory, so the engine writes only the secrets.
-   */
+  /** Uses the assets in this directory, so that the engine writes only the secrets. */
   AttemptOrder withAssetsAlreadyIn(String directory) {
     Map<String, String> more = new TreeMap<>(params);
     more.put(ASSETS, directory);
@@ -174,10 +163,7 @@ public record AttemptOrder(
         key, job, task, more, output, secrets, secretFiles, policy, lease, source, logTimes);
   }
 
-  /**
-   * Returns a copy that expects its files in this directory. Call it before writing the files,
-   * because it may add a Google credentials file.
-   */
+  /** Call this before writing the files, because it may add a Google credentials file. */
   public AttemptOrder withFilesIn(String directory) {
     if (secretFiles.contains(Identity.GOOGLE_TOKEN_VARIABLE)
         && !secretFiles.contains(GoogleCredentials.VARIABLE)) {

@@ -49,9 +49,8 @@ public final class AttemptResources {
               .mapToObj(gpu -> gpu < devices.size() ? devices.get(gpu) : Integer.toString(gpu))
               .collect(Collectors.joining(",")));
     }
-    // Disable Airflow preloading, so that this attempt's resource limits apply. A task forked from
-    // a preloaded Airflow process would stay in the cgroup of the attempt that started that
-    // process.
+    // A task forked from a preloaded Airflow process would stay in the cgroup of the attempt that
+    // started that process, so its own limits would not apply.
     env.put("SIGNALBOX_AIRFLOW_PRELOAD", "false");
     return task.withEnv(env).with(TaskOption.RESOURCES, asked);
   }

@@ -5,12 +5,7 @@ import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Outcome;
 import java.util.Optional;
 
-/**
- * The result of storing an attempt's artifacts.
- *
- * @param archive empty if there are no artifacts
- * @param problem an error message for users; empty on success
- */
+/** An attempt's stored artifacts, if any, and an error for users, which is empty on success. */
 public record Collected(Optional<Blob> archive, String problem) {
 
   public static Collected failed(String problem) {

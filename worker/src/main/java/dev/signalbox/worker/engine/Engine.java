@@ -23,12 +23,7 @@ public interface Engine extends AutoCloseable {
    */
   void start(AttemptOrder order);
 
-  /**
-   * Sets the secrets to mask in an attempt's log. Called before the attempt is started or
-   * recovered.
-   *
-   * @param secrets empty for most attempts
-   */
+  /** Sets the secrets to mask in an attempt's log. Called before it starts or recovers. */
   default void hide(AttemptKey key, Collection<String> secrets) {}
 
   /** Lets the attempt take over an earlier attempt's pod. Called before it starts or recovers. */
@@ -69,20 +64,15 @@ public interface Engine extends AutoCloseable {
    */
   Set<AttemptKey> recover(Set<AttemptKey> expected);
 
-  /**
-   * Whether a started attempt may be restarted if the engine has no record of it. Most attempts
-   * would then do their work twice.
-   */
+  /** Whether a started attempt that the engine does not know may restart, and repeat its work. */
   default boolean mayStartAgain() {
     return false;
   }
 
   /**
-   * Stops an attempt and all its processes: with SIGTERM, then by force. Unless it has already
-   * ended, it ends as CANCELLED for {@link StopReason#CANCEL} or TIMED_OUT for {@link
-   * StopReason#TIMEOUT}. An unknown attempt is reported as ended in that state immediately.
-   *
-   * @param graceMs the time between SIGTERM and the forced kill
+   * Stops an attempt and all its processes: with SIGTERM, and by force after {@code graceMs}.
+   * Unless it has already ended, it ends in {@link StopReason#state}. An unknown attempt is
+   * reported as ended in that state immediately.
    */
   void stop(AttemptKey key, StopReason reason, long graceMs);
 
@@ -123,7 +113,6 @@ public interface Engine extends AutoCloseable {
     CANCEL,
     TIMEOUT;
 
-    /** The state in which the stopped attempt ends. */
     public AttemptState state() {
       return this == TIMEOUT ? AttemptState.TIMED_OUT : AttemptState.CANCELLED;
     }

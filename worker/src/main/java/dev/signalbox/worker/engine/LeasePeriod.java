@@ -7,7 +7,6 @@ import java.util.function.LongSupplier;
  * leader may have given its tasks to another worker. Thread-safe.
  */
 public final class LeasePeriod {
-  /** A lease that never expires. */
   static final LeasePeriod ENDLESS = new LeasePeriod(() -> 0, Long.MAX_VALUE);
 
   private final LongSupplier clock;

@@ -18,11 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param listed false if their content is inline in the job file, so originals need not exist
  */
 record OriginalAssets(Path directory, boolean listed) {
-  /**
-   * The first asset that has changed or is gone.
-   *
-   * @param large the directory with the unpacked large assets, which need not exist
-   */
+  /** The first asset that has changed or is gone. The directory {@code large} need not exist. */
   Optional<String> firstChanged(Map<String, byte[]> small, Path large) throws IOException {
     SortedSet<String> names = new TreeSet<>(small.keySet());
     if (Files.isDirectory(large)) {

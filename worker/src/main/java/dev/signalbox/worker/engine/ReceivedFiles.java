@@ -119,7 +119,6 @@ record ReceivedFiles(Path directory, Path record, FilePlan plan, BlobPort blobs)
         + (Files.isExecutable(directory.resolve(name)) ? ",x" : "");
   }
 
-  /** Returns whether each received file is unchanged, changed or deleted since {@link #unpack}. */
   Map<String, Fate> fates() throws IOException {
     Map<String, Fate> fates = new TreeMap<>();
     for (String line : Files.exists(record) ? Files.readAllLines(record) : List.<String>of()) {

@@ -58,8 +58,7 @@ public final class Workspace {
 
   /**
    * The size limit for a file that becomes an artifact only because a task output contains its
-   * path. Larger files are not sent to downstream tasks, because the path may be merely
-   * informational.
+   * path, which may be merely informational.
    */
   private static final long NAMED_FILE_BYTES_MAX = 100L << 20;
 
@@ -81,12 +80,7 @@ public final class Workspace {
   /** The directory of a process that runs as another OS user; empty for all other attempts. */
   private volatile String userHome = "";
 
-  /**
-   * Creates a workspace.
-   *
-   * @param home the attempt's own directory, created on demand
-   * @param blobs must wait for servers that are unavailable
-   */
+  /** {@code home} is created on demand. {@code blobs} must wait for unavailable servers. */
   public Workspace(Path home, Transfer transfer, BlobPort blobs) {
     this.home = home;
     this.transfer = transfer;
@@ -101,10 +95,7 @@ public final class Workspace {
     return Engines.isInContainer(task);
   }
 
-  /**
-   * Sets the directory in which a task of another OS user sees its files. The caller must copy them
-   * there.
-   */
+  /** Sets where a task of another OS user sees its files. The caller must copy them there. */
   public void placeIn(String directory) {
     userHome = directory;
   }
@@ -200,10 +191,7 @@ public final class Workspace {
         : staged.withAssetsAlreadyIn(homeAsSeen() + "/" + assets);
   }
 
-  /**
-   * Checks whether the files in the job's directory still match those stored with this job version.
-   * If not, moves the attempt to a temporary directory with the stored files.
-   */
+  /** If the job's directory no longer has this version's assets, uses a temporary directory. */
   private void useOwnAssetsIfChanged(AttemptOrder order) throws IOException {
     String directory = transfer.plan().shared().assetsIn();
     if (directory.isEmpty() || isCopied() || hasAssetsInWorkdir()) {
@@ -282,9 +270,8 @@ public final class Workspace {
   }
 
   /**
-   * Packs an upload into a file, which the next call overwrites.
-   *
-   * @param fromRoot whether it is to be unpacked at the root directory instead of at its target
+   * Packs an upload into a file, which the next call overwrites. With {@code fromRoot}, it is to be
+   * unpacked at the root directory instead of at its target.
    */
   public Path pack(Upload upload, boolean fromRoot) throws IOException {
     FileSet files = new FileSet();
@@ -313,10 +300,7 @@ public final class Workspace {
     return task.files().artifacts().stream().map(PathPattern::of).toList();
   }
 
-  /**
-   * Extracts the artifacts from an archive whose entries start with the last component of {@code
-   * root}.
-   */
+  /** Extracts artifacts from an archive whose entries start with the last name in {@code root}. */
   public void receive(String root, InputStream archive) throws IOException {
     String parent = root.substring(0, root.lastIndexOf('/') + 1);
     List<PathPattern> patterns = patterns();
@@ -327,10 +311,7 @@ public final class Workspace {
         Archives.Check.NONE);
   }
 
-  /**
-   * Returns the files that may become artifacts without a pattern: received files and those named
-   * by outputs.
-   */
+  /** The files that may be artifacts without a pattern: received, or named by outputs. */
   public Set<String> undeclaredFiles(Map<String, String> outputs) throws IOException {
     Set<String> names = new TreeSet<>(received().fates().keySet());
     names.addAll(namedPaths(outputs));
@@ -376,8 +357,7 @@ public final class Workspace {
   }
 
   private List<String> namedPaths(Map<String, String> outputs) {
-    // For containers, ignore result files that the outputs refer to, because only artifacts that
-    // the job declares are copied out of a container.
+    // Only declared artifacts are copied out of a container, so ignore its result files.
     Stream<String> results =
         isInContainer()
             ? Stream.empty()
@@ -400,10 +380,7 @@ public final class Workspace {
     }
   }
 
-  /**
-   * Adds to {@code files} the upstream artifacts that this task modified, so that downstream tasks
-   * get the new contents.
-   */
+  /** Adds the upstream artifacts that this task modified, so that downstream tasks get them. */
   private Changes addChanged(FileSet files, boolean withUndeclared) throws IOException {
     Set<String> deleted = new TreeSet<>();
     Set<String> unchanged = new TreeSet<>();
@@ -440,10 +417,7 @@ public final class Workspace {
         named);
   }
 
-  /**
-   * Returns what the task did to its copy of an upstream artifact. Only declared artifacts are
-   * copied back out of a container, so other files of a container count as unchanged.
-   */
+  /** Only declared artifacts are copied out of a container, so others count as unchanged. */
   private Fate fateOfCopy(String name, Fate here) throws IOException {
     Path file = collectedFrom().resolve(name);
     if (isInContainer() && !isDeclared(name)) {

@@ -19,10 +19,7 @@ final class LastError {
   /** The length limit of a line with an error code. Leaves room to prefix the task's name. */
   private static final int CODED_CHARS_MAX = 800;
 
-  /**
-   * The beginning of the oldest line in {@code tail}, which holds only the last bytes of stderr. It
-   * is saved separately because a line's error code is at its beginning.
-   */
+  /** The beginning of the oldest line in {@code tail}, which is where an error code would be. */
   private final byte[] head = new byte[BYTES_MAX];
 
   private int headSize;
@@ -43,9 +40,9 @@ final class LastError {
       start--;
     }
     headSize = start > from ? 0 : headSize;
-    int kept = (int) Math.min(to - start, BYTES_MAX - headSize);
-    MemorySegment.copy(bytes, JAVA_BYTE, start, head, headSize, kept);
-    headSize += kept;
+    int count = (int) Math.min(to - start, BYTES_MAX - headSize);
+    MemorySegment.copy(bytes, JAVA_BYTE, start, head, headSize, count);
+    headSize += count;
   }
 
   private void makeRoom(int count) {
@@ -71,21 +68,20 @@ final class LastError {
     String headline = "";
     String coded = "";
     for (String line : text.split("[\\r\\n]+", -1)) {
-      String said = line.replaceAll("\\p{Cntrl}(\\[[0-9;]*m)?", " ").strip();
-      if (said.codePoints().anyMatch(Character::isLetterOrDigit) && !said.matches("LINE \\d+:.*")) {
+      String clean = line.replaceAll("\\p{Cntrl}(\\[[0-9;]*m)?", " ").strip();
+      if (clean.codePoints().anyMatch(Character::isLetterOrDigit) && !clean.matches("LINE \\d+:.*")) {
         // A line that starts with a tab, such as a PostgreSQL hint or a Java stack frame, continues
         // an error message. Report it together with that message's first line.
         boolean continues = line.startsWith("\t");
-        headline = continues ? headline : said;
-        last = continues ? (headline + " " + said).strip() : said;
+        headline = continues ? headline : clean;
+        last = continues ? (headline + " " + clean).strip() : clean;
       }
-      coded = ErrorCode.isCoded(said) ? said : coded;
+      coded = ErrorCode.isCoded(clean) ? clean : coded;
     }
     if (coded.isEmpty()) {
       return last.length() <= CHARS_MAX ? last : last.substring(0, CHARS_MAX - 1) + "…";
     }
-    // Keep the end of the line too: it has the SQLSTATE, and often the cause after a long
-    // quotation.
+    // Keep the end too: it has the SQLSTATE, and often the cause after a long quotation.
     return coded.length() <= CODED_CHARS_MAX
         ? coded
         : Bounds.cut(coded, CODED_CHARS_MAX - CHARS_MAX)

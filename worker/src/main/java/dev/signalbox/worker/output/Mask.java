@@ -67,8 +67,7 @@ public final class Mask {
     Stream.of(whole, numbered(whole, c -> c > '~'), numbered(whole, c -> "<>&".indexOf(c) >= 0))
         .distinct()
         .forEach(each -> forms.add(new SecretEncoding.Escaped(each.getBytes(UTF_8))));
-    // Error messages may truncate the secret or collapse its whitespace to single spaces, so mask
-    // those forms too.
+    // Error messages may truncate the secret, or collapse its whitespace.
     forms.add(new SecretEncoding.Cut(value));
     if (!whole.isBlank()) {
       forms.add(new SecretEncoding.Cut(whole.strip().replaceAll("\\s+", " ").getBytes(UTF_8)));
@@ -88,8 +87,7 @@ public final class Mask {
     }
     for (Base64.Encoder code : List.of(Base64.getEncoder(), Base64.getUrlEncoder())) {
       forms.add(new SecretEncoding.Wrapped(code.encode(value)));
-      // Inside longer Base64 text, the secret has one of three alignments, and its edge characters
-      // vary.
+      // In longer Base64 text, the secret has one of three alignments, and its edges vary.
       for (int before = 0; before < 3; before++) {
         byte[] text = new byte[before + value.length];
         System.arraycopy(value, 0, text, before, value.length);
@@ -110,16 +108,12 @@ public final class Mask {
         .collect(Collectors.joining());
   }
 
-  /** Masks the secrets in a complete text. */
   public static String hide(String text, Collection<String> secrets) {
     Mask mask = new Mask(secrets);
     return new String(mask.pass(text.getBytes(UTF_8), true), UTF_8);
   }
 
-  /**
-   * Masks secrets in an error message, which may replace control characters with "?" and truncate a
-   * name with "…".
-   */
+  /** A message may replace control characters with "?", and truncate a name with "…". */
   public static String hideInMessage(String message, Collection<String> secrets) {
     if (message.isEmpty() || secrets.isEmpty()) {
       return message;

@@ -7,7 +7,6 @@ import java.util.Collection;
 
 /** A sink that masks secrets before it forwards data. */
 public record MaskedSink(Sink to, Mask mask) implements Sink {
-  /** Wraps the sink, or returns it unchanged if there are no secrets. */
   public static Sink of(Sink to, Collection<String> secrets) {
     return secrets.isEmpty() ? to : new MaskedSink(to, new Mask(secrets));
   }

@@ -59,10 +59,8 @@ public final class OutputFile {
   }
 
   /**
-   * Continues an existing file. Must be called before any other method.
-   *
-   * @param length the end offset of its last complete record
-   * @param full whether it was truncated at its limit
+   * Continues an existing file whose complete records end at {@code length}, and which is {@code
+   * full} if it was truncated at its limit. Must be called before any other method.
    */
   void resume(long length, boolean full) {
     fd = Math.max(-1, libc.open(path, Libc.O_WRONLY | Libc.O_CLOEXEC, 0));
@@ -107,11 +105,7 @@ public final class OutputFile {
     return fd;
   }
 
-  /**
-   * Appends log bytes as one record.
-   *
-   * @param buffer has the bytes at {@code at}, and room for the record's header before them
-   */
+  /** Appends log bytes as one record. Overwrites the buffer before {@code at} with the header. */
   void appendLog(int kind, MemorySegment buffer, long at, int count) {
     if (kind == FrameCodec.KIND_STDERR) {
       lastError.add(buffer, at, count);
@@ -121,8 +115,7 @@ public final class OutputFile {
     long room = bytesMax - accepted - header;
     int fits = cut ? 0 : Math.clamp(room, 0, count);
     if (fits > 0 && at < header) {
-      // After a maximum-length partial line, the buffer has no room before the data for a header
-      // with a timestamp. Build the record in a new array instead of in place.
+      // After a maximum-length partial line, there is no room for a header with a timestamp.
       StreamKind stream = kind == FrameCodec.KIND_STDOUT ? StreamKind.STDOUT : StreamKind.STDERR;
       byte[] frame =
           FrameCodec.toBytes(
@@ -200,7 +193,6 @@ public final class OutputFile {
     }
   }
 
-  /** Retries writing the buffered data. */
   public void retry() {
     while (waitingFrom < waiting.size()) {
       int count = (int) Math.min(copy.byteSize(), waiting.size() - waitingFrom);

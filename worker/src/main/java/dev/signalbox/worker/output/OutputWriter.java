@@ -49,12 +49,7 @@ public final class OutputWriter implements LogSink, AutoCloseable {
     }
   }
 
-  /**
-   * Opens the file, which need not exist.
-   *
-   * @param bytesMax the output limit; a notice records what is dropped
-   * @param secrets the values to mask
-   */
+  /** Opens the file, which need not exist. A notice records what exceeds {@code bytesMax}. */
   public OutputWriter(Path path, long bytesMax, Collection<String> secrets) throws IOException {
     this(path, bytesMax, secrets, 0);
   }
@@ -106,7 +101,6 @@ public final class OutputWriter implements LogSink, AutoCloseable {
     file.resume(length, cut);
   }
 
-  /** Adds timestamps to the log, if {@code wanted}. */
   public OutputWriter withTimes(boolean wanted) {
     if (wanted) {
       file.recordTimes(System::currentTimeMillis);

@@ -13,10 +13,7 @@ public final class PipeReader {
 
   private static final int SPLICE_BYTES = 1024 * 1024;
 
-  /**
-   * The maximum number of reads when the pipe is drained at the attempt's end. That covers far more
-   * than a pipe holds, and ends the loop if a process outside the attempt keeps writing.
-   */
+  /** Ends the last drain if an outside process keeps writing. Far more than a pipe holds. */
   private static final int STEPS_MAX = 1024;
 
   private static final int BURST_STEPS_MAX = 16;
@@ -36,9 +33,7 @@ public final class PipeReader {
   private boolean widened;
   private boolean holding;
 
-  /**
-   * Whether a line has ended since the flush timer was set, so the buffered line is a newer one.
-   */
+  /** Whether a line has ended since the flush timer was set, so the buffered line is newer. */
   private boolean lineEnded;
 
   /** Starts reading. {@code changed} is called after data is read or the stream ends. */
@@ -74,25 +69,15 @@ public final class PipeReader {
 
   /** Drains the available data and ends, even if the write end is still open. */
   public void finish() {
-    int steps = 0;
-    while (!ended && !file.blocked() && steps < STEPS_MAX && step()) {
-      steps++;
-    }
+    drain();
     if (!ended && !file.blocked()) {
       end();
     }
   }
 
-  /**
-   * Drains the available data, and leaves the descriptor open for the next reader.
-   *
-   * @return false if a full disk prevented that
-   */
+  /** Drains the pipe and leaves it open for the next reader. False if the disk is full. */
   public boolean release() {
-    int steps = 0;
-    while (!ended && !file.blocked() && steps < STEPS_MAX && step()) {
-      steps++;
-    }
+    drain();
     if (!ended && file.blocked()) {
       return false;
     }
@@ -103,6 +88,10 @@ public final class PipeReader {
     }
     return true;
   }
+
+  private void drain() {
+int steps = 0; while (!ended && !file.blocked() && steps < STEPS_MAX && step()) { steps++; }
+}
 
   public int fd() {
     return fd;
@@ -155,7 +144,7 @@ public final class PipeReader {
         long heldWithoutLineEnd = sink.held() + count;
         sink.accept(shared.buffer(), (int) count);
         lineEnded |= sink.held() < heldWithoutLineEnd;
-        holdLater();
+        scheduleFlush();
       }
     }
     if (count == 0 || (count < 0 && count != -Libc.EAGAIN && count != -Libc.EINTR)) {
@@ -172,18 +161,18 @@ public final class PipeReader {
     }
   }
 
-  private void holdLater() {
+  private void scheduleFlush() {
     if (sink.held() > 0 && !holding) {
       holding = true;
       lineEnded = false;
-      shared.timers().after(HOLD_MS, this::letGo);
+      shared.timers().after(HOLD_MS, this::flushPartialLine);
     }
   }
 
-  private void letGo() {
+  private void flushPartialLine() {
     holding = false;
     if (lineEnded) {
-      holdLater();
+      scheduleFlush();
     } else if (!ended) {
       sink.flush(shared.buffer());
       changed.run();

@@ -13,10 +13,7 @@ sealed interface SecretEncoding {
     first[bytes()[0] & 0xff] = true;
   }
 
-  /**
-   * Returns the length of the match at this offset: 0 if there is none, or -1 if more text is
-   * needed to decide.
-   */
+  /** The length of the match at this offset: 0 for none, or -1 if more text is needed. */
   default int lengthAt(byte[] text, int at) {
     int next = at;
     for (int i = 0; i < bytes().length; i++) {
@@ -37,15 +34,11 @@ sealed interface SecretEncoding {
     return lengthAt(text, at);
   }
 
-  /**
-   * Returns how many text bytes encode the secret's byte at index {@code number}; 0 for a mismatch,
-   * or -1 if more text is needed.
-   */
+  /** Like {@link #lengthAt(byte[], int)}, for only the secret's byte at index {@code number}. */
   default int take(int number, byte[] text, int at) {
     return text[at] == bytes()[number] ? 1 : 0;
   }
 
-  /** The unencoded secret. */
   record Plain(byte[] bytes) implements SecretEncoding {}
 
   /** A prefix of the secret followed by an ellipsis, as in a truncated message. */
@@ -135,15 +128,10 @@ sealed interface SecretEncoding {
 
   /** A token's prefix and all following characters that can be part of a token or its encoding. */
   record Continued(SecretEncoding start) implements SecretEncoding {
-    /**
-     * The longest match, which bounds how much output is buffered. Real tokens are much shorter.
-     */
+    /** The longest match, which bounds the buffered output. Real tokens are much shorter. */
     private static final int BYTES_MAX = 32 * 1024;
 
-    /**
-     * The shortest line length at which Base64 and hex encoders wrap. After a line at least this
-     * long, the token is assumed to continue on the next line.
-     */
+    /** Base64 and hex encoders wrap lines of at least this length, so the token may continue. */
     private static final int FULL_LINE_BYTES = 60;
 
     @Override

@@ -12,9 +12,7 @@ import java.util.Arrays;
 
 /** Converts the bytes from a pipe into frames, the length-prefixed records of an output file. */
 public sealed interface Sink permits Sink.Lines, Sink.Frames, MaskedSink {
-  /**
-   * The offset of new data in the shared buffer, which leaves room for a frame header before it.
-   */
+  /** The offset of new data in the shared buffer, after room for a header and a partial line. */
   int DATA_AT = FrameCodec.HEADER_BYTES + FrameCodec.LOG_BYTES_MAX;
 
   int BUFFER_BYTES = DATA_AT + FrameCodec.LOG_BYTES_MAX;
@@ -158,8 +156,7 @@ public sealed interface Sink permits Sink.Lines, Sink.Frames, MaskedSink {
     @Override
     public void end(MemorySegment buffer) {
       if (file.cut()) {
-        // The file has reached its size limit, so a partly buffered record is truncated, not
-        // malformed. Count it as lost results.
+        // At the file's size limit, a partly buffered record is truncated, not malformed.
         lost |= size > 0;
         file.drop(size);
       } else if (!broken && size > 0) {

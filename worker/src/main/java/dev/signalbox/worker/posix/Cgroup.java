@@ -57,8 +57,7 @@ public final class Cgroup {
 
   /** Returns the files to which a single-threaded process writes 0 to join this cgroup. */
   public List<String> entrances() {
-    // With cgroup v1, use the "tasks" file. It moves only the calling thread, which avoids a global
-    // kernel lock.
+    // The "tasks" file of v1 moves only the calling thread, which avoids a global kernel lock.
     return all().stream().map(each -> each + (unified ? "/cgroup.procs" : "/tasks")).toList();
   }
 

@@ -134,7 +134,6 @@ public final class Cgroups {
       String[] mount = line.split(" ", -1);
       String options = mount[mount.length - 1];
       // In a container, the mount's root is the container's cgroup, not the top of the hierarchy.
-      // Strip that root from the cgroup path before resolving it against the mount point.
       Path root = Path.of(mount[3]);
       for (String name :
           line.contains(" - cgroup2 ") ? new String[] {UNIFIED} : options.split(",", -1)) {
@@ -199,8 +198,7 @@ public final class Cgroups {
       prepared = true;
     }
     if (unified) {
-      // Check the controllers for every new cgroup, because a restart of the systemd service
-      // disables them while this process keeps running.
+      // A restart of the systemd service disables the controllers while this process keeps running.
       enableControllers(Objects.requireNonNull(parents.get(MEMORY)));
     }
     return PREFIX + pid + "-" + created++;
@@ -231,8 +229,7 @@ public final class Cgroups {
         try {
           Cgroup.write(leaf.resolve("cgroup.procs"), process);
         } catch (IOException e) {
-          // This is harmless if the process has exited. Otherwise, enabling the controllers below
-          // fails and reports the error.
+          // Harmless if the process has exited. Otherwise, enabling the controllers fails below.
           System.err.println("task supervisor: cannot move process " + process + ": " + e);
         }
       }

@@ -254,10 +254,7 @@ final class Libc {
     return answer;
   }
 
-  /**
-   * Returns the usage of the child that {@link #waitpid} just reaped, including its reaped
-   * children.
-   */
+  /** The usage of the child that {@link #waitpid} just reaped, with its reaped children. */
   public Usage collected() {
     // The struct starts with the user and system time as seconds and microseconds, and KiB of RSS.
     long seconds = rusage.getAtIndex(JAVA_LONG, 0) + rusage.getAtIndex(JAVA_LONG, 2);

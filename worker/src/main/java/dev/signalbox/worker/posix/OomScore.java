@@ -26,8 +26,7 @@ public final class OomScore {
     String now = new ProcessTable(arena).text(FILE).strip();
     int score = now.isEmpty() ? 0 : Integer.parseInt(now);
     own = arena.allocateFrom(Integer.toString(score));
-    // Add to this process's own score instead of using a fixed value, because in a pod the kubelet
-    // may already have given the whole container a high score.
+    // Relative to our own score, because the kubelet may have given the container a high one.
     ofTasks =
         arena.allocateFrom(Integer.toString(Math.clamp((long) score + OF_TASKS, OF_TASKS, 1_000)));
   }

@@ -18,7 +18,6 @@ public final class Poller {
   private static final int MODIFY = 3;
   private static final int EVENTS_MAX = 256;
 
-  /** A file descriptor that is registered with epoll. */
   public record Watch(int fd, long token) {}
 
   private final Libc libc;
@@ -33,8 +32,7 @@ public final class Poller {
   public Poller(Arena arena) {
     libc = new Libc(arena);
     epoll = libc.epollCreate();
-    // struct epoll_event is packed only on x86, so its size and data offset depend on the
-    // architecture.
+    // struct epoll_event is packed only on x86.
     boolean packed = System.getProperty("os.arch", "").matches("amd64|x86_64");
     eventBytes = packed ? 12 : 16;
     dataOffset = packed ? 4 : 8;
@@ -51,9 +49,7 @@ public final class Poller {
     return watch;
   }
 
-  /**
-   * Changes the events to wait for. With an {@code interest} of 0, only errors and hang-ups count.
-   */
+  /** With an {@code interest} of 0, only errors and hang-ups count. */
   public void change(Watch watch, int interest) {
     control(MODIFY, watch, interest);
   }

@@ -92,10 +92,7 @@ public final class ProcessKiller {
   /** How long a kill round pursues processes that repeatedly fork and exit. */
   private static final long CHASE_NS_MAX = 20_000_000;
 
-  /**
-   * How long {@link #chase} waits for another orphan before it stops. This exceeds the time that a
-   * killed process takes to die and its child to be reparented.
-   */
+  /** Longer than a killed process takes to die, and its child to be reparented. */
   private static final long CHASE_NS = 1_000_000;
 
   private final Libc libc;
@@ -216,11 +213,7 @@ public final class ProcessKiller {
     return holds(family) || table.hasChildren(family.leader);
   }
 
-  /**
-   * Reaps dead orphan processes, and finds the attempts that new ones belong to.
-   *
-   * @return whether it killed new orphans of an attempt that is being killed
-   */
+  /** Reaps dead orphans and assigns new ones to attempts. Returns whether it killed a new one. */
   public boolean look() {
     boolean killed = false;
     Set<Integer> seen = new HashSet<>();
@@ -254,7 +247,7 @@ public final class ProcessKiller {
   private @Nullable Family ownerIfEnded(int pid) {
     Orphan known = orphans.get(pid);
     Proc proc = known == null ? table.find(pid) : null;
-    return known != null ? known.owner : proc == null || proc.alive() ? null : bearer(proc);
+    return known != null ? known.owner : proc == null || proc.alive() ? null : findOwner(proc);
   }
 
   private List<Integer> children() {
@@ -284,7 +277,7 @@ public final class ProcessKiller {
     if (proc == null) {
       return false;
     }
-    Family owner = bearer(proc);
+    Family owner = findOwner(proc);
     Set<Family> suspects = new HashSet<>();
     if (owner == null) {
       for (Family family : families) {
@@ -309,7 +302,7 @@ public final class ProcessKiller {
   }
 
   /** Finds a process's attempt by its session, process group or inherited attempt id. */
-  private @Nullable Family bearer(Proc proc) {
+  private @Nullable Family findOwner(Proc proc) {
     for (Family family : families) {
       if (family.leader != 0
           && (proc.session() == family.leader || proc.group() == family.leader)
@@ -385,17 +378,17 @@ public final class ProcessKiller {
     Set<Proc> stopped = new LinkedHashSet<>();
     Map<Family, List<Proc>> found = first;
     for (int scan = 0; scan < SCANS_MAX; scan++) {
-      boolean news = false;
+      boolean foundMore = false;
       for (Family family : killing) {
         for (Proc proc : found.getOrDefault(family, List.of())) {
           if (stopped.stream().noneMatch(known -> same(known, proc))) {
-            news = true;
+            foundMore = true;
             stopped.add(proc);
             table.signal(proc, Libc.SIGSTOP);
           }
         }
       }
-      if (!news) {
+      if (!foundMore) {
         break;
       }
       found = members();
@@ -404,10 +397,7 @@ public final class ProcessKiller {
     chase();
   }
 
-  /**
-   * Kills processes that fork and exit faster than a scan, by catching each child when it is
-   * reparented to the supervisor.
-   */
+  /** Kills processes that fork and exit faster than a scan, as each child is reparented to us. */
   private void chase() {
     long startNs = System.nanoTime();
     long caughtNs = startNs;

@@ -49,7 +49,6 @@ public final class ProcessTable {
     chunk = arena.allocate(CHUNK_BYTES);
   }
 
-  /** Lists all processes. */
   List<Proc> scan() {
     List<Proc> all = new ArrayList<>();
     String[] names = new java.io.File("/proc").list();
@@ -148,8 +147,7 @@ public final class ProcessTable {
 
   /** Sets this process's RLIMIT_RTTIME to an attempt's id, for new children to inherit. */
   public void markSelf(long mark) {
-    // Ignore the result. The call fails if the hard limit is lower than the value, and a task's
-    // processes are then identified only by their session and environment.
+    // Fails if the hard limit is lower. Then only session and environment identify the processes.
     libc.setSoftLimit(Libc.RLIMIT_RTTIME, mark);
   }
 
@@ -164,8 +162,7 @@ public final class ProcessTable {
   }
 
   private long limit(int pid, String name) {
-    byte[] limits = read("/proc/" + pid + "/limits", CHUNK_BYTES);
-    String text = limits == null ? "" : new String(limits, StandardCharsets.US_ASCII);
+    String text = text("/proc/" + pid + "/limits");
     int at = text.indexOf(name);
     if (at < 0) {
       return 0;
@@ -174,11 +171,7 @@ public final class ProcessTable {
     return soft.equals("unlimited") ? 0 : Long.parseLong(soft);
   }
 
-  /**
-   * Signals exactly this process, never another one that has reused its pid.
-   *
-   * @return whether the process still existed
-   */
+  /** Signals this process, never one that has reused its pid. Returns whether it was sent. */
   public boolean signal(Proc proc, int signal) {
     int pidfd = libc.pidfdOpen(proc.pid());
     if (pidfd < 0) {
@@ -203,8 +196,7 @@ public final class ProcessTable {
       return null;
     }
     char state = fields[0].charAt(0);
-    // /proc shows a process as a zombie once its main thread exits, even if other threads still
-    // run. So also check the thread count, fields[17].
+    // A process shows as a zombie once its main thread exits, so also check the thread count.
     boolean alive = (state != 'Z' && state != 'X') || Integer.parseInt(fields[17]) > 1;
     return new Proc(
         pid,

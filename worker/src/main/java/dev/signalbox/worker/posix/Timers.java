@@ -19,7 +19,6 @@ public final class Timers {
     queue.add(new Timer(System.nanoTime() + delayMs * 1_000_000, numbers++, action));
   }
 
-  /** Runs the timers that are due. */
   public void run() {
     long now = System.nanoTime();
     for (Timer next = queue.peek(); next != null && next.atNs() - now <= 0; next = queue.peek()) {

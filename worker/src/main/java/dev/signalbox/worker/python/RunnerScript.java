@@ -69,9 +69,8 @@ public final class RunnerScript {
     for (var each : ((Action.PythonProgram) written.action()).params().entrySet()) {
       String text = Objects.requireNonNull(task.params().get(each.getKey())).text();
       String json = json(each.getValue(), resolver, written);
-      // If the argument is the current item of a loop, add a third form that keeps its JSON type.
-      // Only Python functions decorated with @task use that form, so that other tasks behave as in
-      // release 0.4.
+      // A loop's item gets a third form that keeps its JSON type. Only functions decorated with
+      // @task use it, so that other tasks behave as in release 0.4.
       boolean exact = isTypedItem(each.getValue(), written) && JsonArray.isJson(text);
       params.put(each.getKey(), exact ? List.of(text, json, text) : List.of(text, json));
     }

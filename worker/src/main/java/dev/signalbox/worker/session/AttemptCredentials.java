@@ -43,7 +43,6 @@ final class AttemptCredentials {
 
   private static final String MASKS = "masks";
 
-  /** The credentials and renewal status of one attempt. */
   private static final class Holder {
     volatile @Nullable Thread thread;
     volatile Credentials.@Nullable Granted granted;

@@ -7,10 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/**
- * Masks secrets in the messages of attempts, which may quote names that a task has chosen.
- * Thread-safe.
- */
+/** Masks secrets in attempts' messages, which may quote names that a task chose. Thread-safe. */
 final class AttemptMasks {
   private final Map<AttemptKey, List<String>> secrets = new ConcurrentHashMap<>();
 

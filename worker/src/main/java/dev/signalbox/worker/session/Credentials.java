@@ -9,12 +9,7 @@ import java.util.Map;
 public interface Credentials {
   sealed interface Result {}
 
-  /**
-   * The attempt's credentials.
-   *
-   * @param secrets the task's decrypted secrets; none if only tokens were requested
-   * @param tokens the tokens, by the variables that name their files
-   */
+  /** The secrets (none unless requested), and the tokens by the variables that name their files. */
   record Granted(TaskSecrets secrets, Map<String, String> tokens, long lifetimeMs)
       implements Result {
     @Override

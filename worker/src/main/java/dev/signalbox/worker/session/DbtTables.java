@@ -32,10 +32,7 @@ final class DbtTables {
       Pattern.compile(
           "\\[dbt\\.tables] (about|columns|inputs|loaded|rows|test) (.*)", Pattern.DOTALL);
 
-  /**
-   * The size limit of the table metadata collected for one attempt; later lines are ignored. The
-   * task logs dbt test results first, so that the limit does not drop them.
-   */
+  /** Later metadata is ignored. Test results are logged first, so that they are not dropped. */
   private static final long OBSERVED_BYTES_MAX = 2 * 1024 * 1024;
 
   /** The data source that qualifies table names; empty for an ad hoc run. */

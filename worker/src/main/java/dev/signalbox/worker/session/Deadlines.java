@@ -39,7 +39,6 @@ final class Deadlines {
     }
   }
 
-  /** Starts counting the attempt's timeout. */
   void started(AttemptKey key) {
     Long timeoutMs = timeoutsMs.remove(key);
     if (timeoutMs != null) {

@@ -38,12 +38,12 @@ record EndReports(boolean resumable, boolean mayBeOld) {
     if (outcome.values().isEmpty() || (!succeeded && outcome.values().has(SqlSteps.RESUME_VALUE))) {
       return plain;
     }
-    Outcome told =
+    Outcome reported =
         outcome.with(
             (succeeded || resumable) ? Announcements.without(outcome.values()) : Values.NONE);
     try {
       Values outputs = succeeded ? outcome.values() : Values.NONE;
-      return withEvents(plain.with(told, Announcements.in(outputs.texts())), outputs);
+      return withEvents(plain.with(reported, Announcements.in(outputs.texts())), outputs);
     } catch (IllegalArgumentException e) {
       return rejected(plain, String.valueOf(e.getMessage()));
     }
@@ -59,11 +59,11 @@ record EndReports(boolean resumable, boolean mayBeOld) {
     Outcome failed =
         Outcome.failed(
             ErrorCode.TASK_OUTPUTS_INVALID, "cannot record the task's " + what + ": " + why);
-    Outcome told =
+    Outcome reported =
         end.outcome().silent()
             ? failed.silently()
             : failed.withOutputBytes(end.outcome().outputBytes());
-    return end.with(told, DatasetReport.NONE).sending(List.of());
+    return end.with(reported, DatasetReport.NONE).sending(List.of());
   }
 
   private AttemptCommand.ReportEnded withEvents(AttemptCommand.ReportEnded end, Values outputs) {
@@ -73,9 +73,8 @@ record EndReports(boolean resumable, boolean mayBeOld) {
       if (!mayBeOld) {
         return rejected(end, "events", TaskEvent.OUTPUT + ": " + e.getMessage());
       }
-      // A task written for release 0.4, which had no events, may use this output name for its own
-      // data. Keep the value as an ordinary output, and remove the sequence number that was
-      // appended to its name.
+      // A task written for release 0.4 may use this output name for its own data. Keep it as an
+      // ordinary output, without the sequence number that was appended to its name.
       Values.Builder all = end.outcome().values().edit();
       outputs
           .filter(TaskEvent::isOutput)

@@ -47,7 +47,6 @@ public final class EngineKinds {
     };
   }
 
-  /** Returns the failure for a task of a kind that this worker has no engine for. */
   static Outcome missing(WorkerPort.Held attempt) {
     return Outcome.failed(
         ErrorCode.ENGINE_NOT_FOUND, "this worker cannot run tasks of kind " + of(attempt));

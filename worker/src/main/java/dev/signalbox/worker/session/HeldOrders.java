@@ -59,10 +59,7 @@ final class HeldOrders {
     return new AttemptOrder(attempt.key(), run.spec().name(), task, params, output);
   }
 
-  /**
-   * Returns the task's timeout, or the run's if that is shorter and applies to the task; 0 for
-   * none.
-   */
+  /** The task's timeout, or the run's if that is shorter and applies to the task; 0 for none. */
   static long timeoutMs(Held attempt) {
     TaskSpec task = attempt.run().taskSpec(attempt.task());
     long own = task.timeoutMs();

@@ -18,11 +18,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/**
- * A data source as one URL with its password.
- *
- * @param secrets what must be masked in the task's output
- */
+/** A data source as one URL with its password, and the values to mask in the task's output. */
 public record LoginUrl(String url, List<String> secrets) {
   /** Groups: user, password, host and port, path, settings. A password may contain any of @ / ?. */
   private static final Pattern GO_FORM =
@@ -88,7 +84,6 @@ public record LoginUrl(String url, List<String> secrets) {
     return Stream.of(texts).filter(text -> !text.isEmpty()).findFirst().orElse("");
   }
 
-  /** Removes a setting, and returns its value. */
   private static String take(List<String> settings, String name) {
     Optional<String> found = settings.stream().filter(s -> s.startsWith(name + "=")).findFirst();
     found.ifPresent(settings::remove);

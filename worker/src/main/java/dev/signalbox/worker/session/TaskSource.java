@@ -30,9 +30,7 @@ import java.util.stream.Stream;
 
 /**
  * Passes a database connection to an attempt: as settings for a SQL task, and otherwise as a URL in
- * its environment.
- *
- * @param secrets the task's decrypted secrets
+ * its environment. The secrets are decrypted.
  */
 record TaskSource(Held attempt, TaskSecrets secrets) {
   private TaskSpec task() {
@@ -111,10 +109,7 @@ record TaskSource(Held attempt, TaskSecrets secrets) {
                     : Optional.empty());
   }
 
-  /**
-   * Returns the values to mask in the attempt's output. The SQL process masks its own password,
-   * except in result rows.
-   */
+  /** The values to mask. The SQL process masks its own password, except in result rows. */
   List<String> masked() {
     return task().get(TaskOption.IDENTITY).isNone()
         ? maskedSecrets()
@@ -124,9 +119,7 @@ record TaskSource(Held attempt, TaskSecrets secrets) {
   private List<String> maskedSecrets() {
     if (!getsUrl()) {
       List<String> values = secrets.valuesOf(SecretReferences.names(task()));
-      // For extension tasks, also mask the URL-encoded secrets: an extension may put one into a
-      // request
-      // URL, which the remote service may echo back.
+      // An extension may put a secret into a request URL, which the service may echo back.
       return task().action() instanceof Action.Extension
           ? values.stream()
               .flatMap(value -> Stream.of(value, LoginUrl.encode(value)))
@@ -145,9 +138,8 @@ record TaskSource(Held attempt, TaskSecrets secrets) {
 
   AttemptOrder applyTo(AttemptOrder resolved) {
     Map<String, String> env = new TreeMap<>(resolved.task().env());
-    // For cluster variables that are read when an attempt starts, replace the values saved at the
-    // run's creation with the current ones. Remove the old entries first, because a variable may
-    // have been deleted since.
+    // Refresh the cluster variables that are read when an attempt starts. Remove the values saved
+    // with the run first, because a variable may have been deleted since.
     String prefix = VariableReferences.ENVIRONMENT;
     env.keySet()
         .removeIf(

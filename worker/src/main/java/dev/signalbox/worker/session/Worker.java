@@ -66,8 +66,7 @@ public final class Worker implements WorkerPort, AttemptListener {
 
   private final Map<AttemptKey, EndReports> endReports = new ConcurrentHashMap<>();
 
-  // Attempts whose start is delayed, for example by a full disk. A stop removes them, so they never
-  // start.
+  // Attempts whose start is delayed, as by a full disk. A stop removes them, so they never start.
   private final Set<AttemptKey> delayed = new HashSet<>();
   private final AttemptMasks masks = new AttemptMasks();
   private final Deadlines deadlines;
@@ -78,7 +77,6 @@ public final class Worker implements WorkerPort, AttemptListener {
     this(context, reports, new LeaseDeadline());
   }
 
-  /** Creates a worker with the given lease, which may use a simulated clock. */
   public Worker(WorkerContext context, Reports reports, LeaseDeadline lease) {
     this.lease = lease;
     this.context = context;
@@ -87,8 +85,8 @@ public final class Worker implements WorkerPort, AttemptListener {
   }
 
   /** Registers an engine for these task kinds. Must be called before the worker starts. */
-  public Worker with(List<String> kinds, Function<AttemptListener, Engine> made) {
-    Engine engine = made.apply(this);
+  public Worker with(List<String> kinds, Function<AttemptListener, Engine> factory) {
+    Engine engine = factory.apply(this);
     kinds.forEach(kind -> engines.put(kind, engine));
     return this;
   }
@@ -127,14 +125,13 @@ public final class Worker implements WorkerPort, AttemptListener {
         .execute(
             () -> {
               delayed.remove(stop.key());
-              // Cancel the local timeout, because the engine now kills the attempt when the stop's
-              // grace period ends.
+              // The engine now kills the attempt when the stop's grace period ends.
               deadlines.end(stop.key());
-              Engine place = enginesByAttempt.get(stop.key());
-              if (place == null) {
+              Engine engine = enginesByAttempt.get(stop.key());
+              if (engine == null) {
                 ended(stop.key(), reason(stop.cause()).outcome(""), 0, 0);
               } else {
-                place.stop(stop.key(), reason(stop.cause()), stop.graceMs());
+                engine.stop(stop.key(), reason(stop.cause()), stop.graceMs());
               }
             });
   }
@@ -158,9 +155,9 @@ public final class Worker implements WorkerPort, AttemptListener {
               deadlines.end(key);
               endReports.remove(key);
               reports.forget(key);
-              Engine place = enginesByAttempt.remove(key);
-              if (place != null) {
-                how.accept(place, key);
+              Engine engine = enginesByAttempt.remove(key);
+              if (engine != null) {
+                how.accept(engine, key);
               }
             });
   }
@@ -170,9 +167,9 @@ public final class Worker implements WorkerPort, AttemptListener {
     return CompletableFuture.supplyAsync(
             () -> Optional.ofNullable(enginesByAttempt.get(key)), context.orders())
         .thenCompose(
-            place ->
-                place.isPresent()
-                    ? place.get().input(key, part)
+            engine ->
+                engine.isPresent()
+                    ? engine.get().input(key, part)
                     : CompletableFuture.completedStage(part.notTaken()));
   }
 
@@ -180,21 +177,21 @@ public final class Worker implements WorkerPort, AttemptListener {
     Map<Engine, Set<AttemptKey>> expected = new HashMap<>();
     engines.values().forEach(engine -> expected.put(engine, new HashSet<>()));
     for (Held attempt : held) {
-      Engine place = engineOf(attempt);
+      Engine engine = engineOf(attempt);
       Optional<List<String>> masked = recoverMasks(attempt);
-      if (place == null) {
+      if (engine == null) {
         ended(attempt.key(), EngineKinds.missing(attempt), 0, 0);
       } else if (masked.isEmpty()) {
         String why = "after a reboot, the secrets to mask in its output could not be read again";
         ended(attempt.key(), Outcome.lost(why), 0, 0);
       } else {
-        assign(attempt, place);
-        masks.add(place, attempt.key(), masked.get());
+        assign(attempt, engine);
+        masks.add(engine, attempt.key(), masked.get());
         deadlines.begin(attempt.key(), HeldOrders.timeoutMs(attempt));
         if (attempt.run().liveAttempt(attempt.task()).state() == AttemptState.RUNNING) {
           deadlines.started(attempt.key());
         }
-        expected.computeIfAbsent(place, p -> new HashSet<>()).add(attempt.key());
+        expected.computeIfAbsent(engine, p -> new HashSet<>()).add(attempt.key());
       }
     }
     // Start no attempt until every engine has recovered.
@@ -203,7 +200,7 @@ public final class Worker implements WorkerPort, AttemptListener {
     credentials.ifPresent(all -> all.retain(enginesByAttempt.keySet()));
     for (Held attempt : held) {
       if (never.contains(attempt.key())) {
-        neverHeardOf(attempt, period);
+        startOrEndUnknown(attempt, period);
       } else {
         renewTokens(attempt);
       }
@@ -222,25 +219,25 @@ public final class Worker implements WorkerPort, AttemptListener {
   }
 
   private void renewTokens(Held attempt) {
-    Engine place = enginesByAttempt.get(attempt.key());
-    if (attempt.needsCredentials() && place != null) {
-      credentials.orElseThrow().startRenewing(attempt, place);
+    Engine engine = enginesByAttempt.get(attempt.key());
+    if (attempt.needsCredentials() && engine != null) {
+      credentials.orElseThrow().startRenewing(attempt, engine);
     }
   }
 
-  private void assign(Held attempt, Engine place) {
-    enginesByAttempt.put(attempt.key(), place);
+  private void assign(Held attempt, Engine engine) {
+    enginesByAttempt.put(attempt.key(), engine);
     reports.watch(attempt);
     endReports.put(attempt.key(), EndReports.forAttempt(attempt));
     Adoption.of(attempt.run().task(attempt.task()))
-        .ifPresent(adoption -> place.adopt(attempt.key(), adoption));
-    place.expect(attempt.key(), HeldOrders.transfer(attempt));
+        .ifPresent(adoption -> engine.adopt(attempt.key(), adoption));
+    engine.expect(attempt.key(), HeldOrders.transfer(attempt));
   }
 
-  private void neverHeardOf(Held attempt, LeasePeriod period) {
+  private void startOrEndUnknown(Held attempt, LeasePeriod period) {
     Attempt known = attempt.run().task(attempt.task()).live().orElseThrow();
-    Engine place = engineOf(attempt);
-    boolean mayStart = place != null && place.mayStartAgain();
+    Engine engine = engineOf(attempt);
+    boolean mayStart = engine != null && engine.mayStartAgain();
     if (known.state() == AttemptState.RUNNING && !mayStart) {
       // The attempt has started before, so a restart could run it twice.
       ended(attempt.key(), Outcome.lost("the engine has no record of the attempt"), 0, 0);
@@ -259,16 +256,15 @@ public final class Worker implements WorkerPort, AttemptListener {
             attempt.secrets().source().policyEntries(),
             attempt.secrets().target().policyEntries());
     if (forbidden.isPresent()) {
-      // The policy forbids the task, so fail the attempt, unless it is already running: start
-      // requests can be repeated, and the policy may have changed since the first.
+      // Spare a running attempt: a start can be repeated after the policy has changed.
       if (!startedMs.containsKey(attempt.key())) {
         ended(attempt.key(), Outcome.failed(forbidden.get()), 0, 0);
       }
       return;
     }
     if (attempt.needsCredentials() && granted(attempt).isEmpty()) {
-      // Fetch credentials only if the attempt is not running yet. A repeated start request may
-      // concern one that started before this worker restarted, and a rejected fetch would end it.
+      // A start can be repeated for an attempt that still runs from before this worker restarted. A
+      // rejected fetch would end it.
       if (!startedMs.containsKey(attempt.key())) {
         delayed.add(attempt.key());
         Runnable again = () -> startDelayed(attempt, period);
@@ -306,12 +302,10 @@ public final class Worker implements WorkerPort, AttemptListener {
 
   private void startNow(Held attempt, LeasePeriod period, TaskFiles files) {
     if (ending.contains(attempt.key())) {
-      // The attempt ended while its start was pending. That end is already being reported, so do
-      // not start it.
       return;
     }
-    Engine place = engineOf(attempt);
-    if (place == null) {
+    Engine engine = engineOf(attempt);
+    if (engine == null) {
       ended(attempt.key(), EngineKinds.missing(attempt), 0, 0);
       return;
     }
@@ -330,10 +324,10 @@ public final class Worker implements WorkerPort, AttemptListener {
     }
     try {
       AttemptOrder order = HeldOrders.resolved(attempt, spec, secrets, context.files());
-      assign(attempt, place);
-      masks.add(place, key, source.masked());
+      assign(attempt, engine);
+      masks.add(engine, key, source.masked());
       deadlines.begin(key, HeldOrders.timeoutMs(attempt));
-      place.start(
+      engine.start(
           source
               .applyTo(order)
               .withPolicy(attempt.policy())
@@ -355,10 +349,10 @@ public final class Worker implements WorkerPort, AttemptListener {
   }
 
   private void timedOut(AttemptKey key) {
-    Engine place = enginesByAttempt.get(key);
-    if (place != null && !ending.contains(key)) {
+    Engine engine = enginesByAttempt.get(key);
+    if (engine != null && !ending.contains(key)) {
       LOG.warn("event=timed-out-here attempt={} reason=\"no stop order from the leader\"", key);
-      place.stop(key, Engine.StopReason.TIMEOUT, 0);
+      engine.stop(key, Engine.StopReason.TIMEOUT, 0);
     }
   }
 
@@ -402,16 +396,15 @@ public final class Worker implements WorkerPort, AttemptListener {
   public void ended(AttemptKey key, Outcome outcome, long outputBytes, long endedMs) {
     if (ending.add(key)) {
       long started = startedMs.getOrDefault(key, 0L);
-      // Mark the attempt as having no output only if that is certain. A LOST attempt may have
-      // written output even though outputBytes is 0.
+      // A LOST attempt may have written output even though outputBytes is 0.
       boolean silent = outputBytes == 0 && outcome.state() != AttemptState.LOST;
-      Outcome told = silent ? outcome.silently() : outcome.withOutputBytes(outputBytes);
-      told = credentials.isPresent() ? credentials.get().explain(key, told) : told;
-      told = told.withMessage(masks.apply(key, told.message()));
+      Outcome reported = silent ? outcome.silently() : outcome.withOutputBytes(outputBytes);
+      reported = credentials.isPresent() ? credentials.get().explain(key, reported) : reported;
+      reported = reported.withMessage(masks.apply(key, reported.message()));
       AttemptCommand.ReportEnded end =
           endReports
               .getOrDefault(key, EndReports.PLAIN)
-              .of(key, told, started, context.random().getAsDouble());
+              .of(key, reported, started, context.random().getAsDouble());
       Uncaught.watch(
           context.copies().copied(key, outputBytes).whenComplete((done, e) -> reportEnded(end)));
     }
@@ -463,10 +456,10 @@ public final class Worker implements WorkerPort, AttemptListener {
         .orders()
         .execute(
             () -> {
-              Engine place = enginesByAttempt.get(key);
-              if (place != null && !place.isShared()) {
+              Engine engine = enginesByAttempt.get(key);
+              if (engine != null && !engine.isShared()) {
                 LOG.warn("event=stranger-stopped attempt={}", key);
-                place.stop(key, Engine.StopReason.CANCEL, 0);
+                engine.stop(key, Engine.StopReason.CANCEL, 0);
               }
             });
   }

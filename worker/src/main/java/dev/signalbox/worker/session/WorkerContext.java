@@ -14,14 +14,9 @@ import java.util.function.UnaryOperator;
 
 /**
  * A worker's dependencies.
- *
- * @param files locates output files
  * @param orders a serial executor for work that may block on an engine
- * @param later schedules delayed work
- * @param copies replicates finished output
  * @param random returns 0 to 1, for retry jitter
  * @param opening decrypts an attempt's secrets
- * @param compiling renders an attempt's files
  */
 public record WorkerContext(
     OutputFiles files,
@@ -35,7 +30,6 @@ public record WorkerContext(
   /** Renders a job's bundled files and templates for a task, which may take a second. */
   @FunctionalInterface
   public interface Compiling {
-    /** The implementation for jobs without assets. */
     Compiling NOTHING = (run, task) -> CompletableFuture.completedStage(TaskFiles.NONE);
 
     CompletionStage<TaskFiles> files(Run run, int task);
@@ -44,9 +38,7 @@ public record WorkerContext(
   /** Replicates output, so that it survives the loss of this machine. */
   @FunctionalInterface
   public interface Copies {
-    /**
-     * Completes when the copy has succeeded or failed. The attempt's end is reported afterwards.
-     */
+    /** Completes when the copy succeeds or fails. The attempt's end is reported afterwards. */
     CompletionStage<Void> copied(AttemptKey key, long bytes);
 
     /** Receives the output's new length. Must not block. */

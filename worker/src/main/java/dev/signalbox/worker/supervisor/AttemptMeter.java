@@ -25,9 +25,7 @@ final class AttemptMeter {
   private final ProcessMeter processes;
   private final Resources limits;
 
-  /**
-   * Whether the process served earlier attempts, whose CPU time and peak memory must be excluded.
-   */
+  /** Whether the process served earlier attempts, whose CPU time and peak memory don't count. */
   private final boolean reused;
 
   private final long earlierCpuMs;
@@ -72,8 +70,7 @@ final class AttemptMeter {
     long limitBytes = needsSamples() ? limits.get(Resources.MEMORY) : 0;
     if (samples.size() > 1
         && (heldBytes > peakBytes || (limitBytes > 0 && heldBytes > limitBytes))) {
-      // The sum above counts pages that forked processes share once for each process. Recompute it
-      // with the slower proportional set size (PSS), which counts them once.
+      // The sum counts shared pages once for each process. The slower PSS counts them only once.
       heldBytes = samples.stream().mapToLong(processes::proportionalBytes).sum();
     }
     peakBytes = Math.max(peakBytes, heldBytes);
@@ -84,10 +81,7 @@ final class AttemptMeter {
     }
   }
 
-  /**
-   * Detects OOM kills and failed forks. They affect only one process, so the task could still
-   * succeed.
-   */
+  /** Detects OOM kills and failed forks, which hit one process and so need not fail the task. */
   void checkCgroup() {
     if (cgroup == null || hasViolation()) {
       return;
@@ -149,8 +143,7 @@ final class AttemptMeter {
     long chargedBytes =
         cgroup == null || cgroupLostLimits ? 0 : cgroup.peakBytes(processes.table());
     if (chargedBytes > 0) {
-      // Take the lower of the cgroup's peak and the peak RSS, because both overestimate: the first
-      // includes the page cache, and the second shared libraries.
+      // Both peaks overestimate: the cgroup's has the page cache, and the RSS shared libraries.
       bytes = Math.min(chargedBytes, Math.max(bytes, Math.min(inheritedBytes, collectedBytes)));
     }
     long cpuMs = Math.max(0, Math.max(runnerCpuMs, family.collected.cpuMs()) - earlierCpuMs);

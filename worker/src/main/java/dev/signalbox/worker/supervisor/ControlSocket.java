@@ -41,7 +41,6 @@ final class ControlSocket {
   private boolean listing;
   private boolean waitingToSend;
 
-  /** Accepts clients on the descriptor {@code listening}. */
   ControlSocket(Arena arena, Poller poller, Supervisor supervisor, Lease lease, int listening) {
     libc = new Libc(arena);
     this.poller = poller;
@@ -84,11 +83,11 @@ final class ControlSocket {
     if (fd < 0) {
       return;
     }
-    hangUp();
+    disconnect();
     client = poller.add(fd, Poller.IN, this::ready);
   }
 
-  private void hangUp() {
+  private void disconnect() {
     Poller.Watch old = client;
     if (old != null) {
       poller.remove(old);
@@ -115,7 +114,7 @@ final class ControlSocket {
       return;
     }
     if (count <= 0) {
-      hangUp();
+      disconnect();
       return;
     }
     if (in.length - inSize < count) {
@@ -127,7 +126,7 @@ final class ControlSocket {
       receive();
     } catch (MalformedException | IllegalArgumentException e) {
       System.err.println("task supervisor: disconnecting a client after a malformed message: " + e);
-      hangUp();
+      disconnect();
     }
   }
 
@@ -174,13 +173,13 @@ final class ControlSocket {
       case Message.Input input -> {
         SupervisedAttempt attempt = supervisor.find(input.key());
         if (attempt == null) {
-          tell(input.key(), input.part().rejected());
+          acknowledge(input.key(), input.part().rejected());
         } else {
-          attempt.take(input.part(), taken -> tell(input.key(), taken));
+          attempt.take(input.part(), taken -> acknowledge(input.key(), taken));
         }
       }
       case Message.Renew renew -> lease.renew(renew);
-      case Message.AtLeaseEnd word -> lease.atEnd(word);
+      case Message.AtLeaseEnd atEnd -> lease.atEnd(atEnd);
       case Message.Forget forget -> {
         supervisor.forget(forget.key());
         lease.forget(forget.key());
@@ -206,7 +205,7 @@ final class ControlSocket {
   }
 
   /** Acknowledges input to the current client, even if an earlier client sent it. */
-  private void tell(AttemptKey key, InputTaken taken) {
+  private void acknowledge(AttemptKey key, InputTaken taken) {
     if (greeted) {
       Message.write(new Message.Taken(key, taken), out);
     }

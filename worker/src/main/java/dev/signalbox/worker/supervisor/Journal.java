@@ -44,7 +44,6 @@ final class Journal {
     /** An orphan process without an attempt id was attributed to the attempt by elimination. */
     record Stray(AttemptKey key, int pid, long startTicks) implements Entry {}
 
-    /** The attempt has ended. */
     record Finished(AttemptKey key, Message.Ended ended, long outputBytes) implements Entry {}
 
     /** The client no longer needs the attempt. */
@@ -110,11 +109,7 @@ final class Journal {
     return new Content(entries, at);
   }
 
-  /**
-   * Appends an entry.
-   *
-   * @param then runs once the entry is written: immediately, unless the disk is full
-   */
+  /** {@code then} runs once the entry is written: immediately, unless the disk is full. */
   void append(Entry entry, Runnable then) {
     writer.clear();
     encode(entry, writer);
@@ -130,7 +125,6 @@ final class Journal {
     return !waiting.isEmpty();
   }
 
-  /** Retries appending the waiting entries. */
   void retry() {
     while (!waiting.isEmpty() && write(waiting.peek().bytes(), waiting.peek().bytes().length)) {
       waiting.remove().then().run();

@@ -25,12 +25,7 @@ final class Lease {
   private long endNs = ENDLESS;
   private boolean watched;
 
-  /**
-   * Creates a lease without a deadline.
-   *
-   * @param loseAll ends all attempts as LOST
-   * @param clock nanoseconds, including the time that the machine is suspended
-   */
+  /** Starts without a deadline. The clock counts nanoseconds, also during a suspend. */
   Lease(Timers timers, Runnable loseAll, LongSupplier clock) {
     this.timers = timers;
     this.loseAll = loseAll;
@@ -60,8 +55,8 @@ final class Lease {
   }
 
   /** Registers a request to send when the lease expires, or immediately if it has expired. */
-  void atEnd(Message.AtLeaseEnd word) {
-    requests.add(word);
+  void atEnd(Message.AtLeaseEnd message) {
+    requests.add(message);
     endIfOver();
   }
 
@@ -81,9 +76,7 @@ final class Lease {
     requests.forget(key);
   }
 
-  /**
-   * Whether containers may still need to be stopped on lease expiry, even if no process is left.
-   */
+  /** Whether containers may need stopping on lease expiry, even if no process is left. */
   boolean hasPendingRequests() {
     return requests.hasDue() || (endNs != ENDLESS && !requests.isEmpty());
   }

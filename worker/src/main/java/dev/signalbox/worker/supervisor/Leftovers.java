@@ -31,9 +31,7 @@ final class Leftovers {
   private final ProcessKiller killer;
   private final ProcessTable table;
 
-  /**
-   * The pids that have read stdin from a pipe. Kept, because they may close it before finishing.
-   */
+  /** The pids that have read stdin from a pipe, which they may close before finishing. */
   private final Set<Integer> filters = new HashSet<>();
 
   private final SortedMap<Integer, String> killed = new TreeMap<>();

@@ -5,9 +5,7 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The attempts with an unsent status. Only the latest is sent, and output updates are throttled.
- */
+/** The attempts whose latest status is unsent. Output updates are throttled. */
 final class PendingStatuses {
   private static final long TELL_MS = 5;
 
@@ -18,7 +16,6 @@ final class PendingStatuses {
     this.timers = timers;
   }
 
-  /** Returns the next attempt whose status must be sent, or null. */
   @Nullable SupervisedAttempt next() {
     if (unsent.isEmpty()) {
       return null;
@@ -51,7 +48,6 @@ final class PendingStatuses {
     }
   }
 
-  /** Stops sending the attempt's status. */
   void forget(SupervisedAttempt attempt) {
     attempt.forgotten = true;
     unsent.remove(attempt);

@@ -33,14 +33,9 @@ final class ProcessInput {
   private Poller.@Nullable Watch watch;
 
   /** The callback that acknowledges input once the buffer has room. */
-  private @Nullable Consumer<InputTaken> asking;
+  private @Nullable Consumer<InputTaken> pendingAck;
 
-  /**
-   * Starts writing to the pipe.
-   *
-   * @param fd the pipe's write end
-   * @param first the bytes that precede all client input
-   */
+  /** Writes to the pipe {@code fd}, starting with {@code first}, before any client input. */
   ProcessInput(PipeReader.Shared shared, int fd, byte[] first) {
     libc = shared.libc();
     poller = shared.poller();
@@ -51,11 +46,10 @@ final class ProcessInput {
   }
 
   /**
-   * Accepts a chunk of stdin if the buffer has room and its offset leaves no gap.
-   *
-   * @param tell called when there is room for another chunk, or there never will be
+   * Accepts a chunk of stdin if the buffer has room and its offset leaves no gap. Acknowledges when
+   * there is room for another chunk, or there never will be.
    */
-  void take(InputPart part, Consumer<InputTaken> tell) {
+  void take(InputPart part, Consumer<InputTaken> acknowledge) {
     long known = taken - part.offset();
     boolean next = known >= 0 && known <= part.data().length;
     if (next && !ended && !closed && isRoom()) {
@@ -66,7 +60,7 @@ final class ProcessInput {
       ended = part.end();
       write();
     }
-    asking = tell;
+    pendingAck = acknowledge;
     answer();
   }
 
@@ -94,10 +88,10 @@ final class ProcessInput {
   }
 
   private void answer() {
-    Consumer<InputTaken> tell = asking;
-    if (tell != null && (ended || closed || isRoom())) {
-      asking = null;
-      tell.accept(new InputTaken(taken, ended || closed));
+    Consumer<InputTaken> acknowledge = pendingAck;
+    if (acknowledge != null && (ended || closed || isRoom())) {
+      pendingAck = null;
+      acknowledge.accept(new InputTaken(taken, ended || closed));
     }
   }
 

@@ -75,11 +75,7 @@ final class Recovery {
     }
   }
 
-  /**
-   * The state recovered from a journal.
-   *
-   * @param incarnation identifies the boot and directory of the last write; empty if there was none
-   */
+  /** A journal's state. The incarnation is that of its last write; empty if there was none. */
   record Past(String incarnation, Collection<Remembered> attempts) {}
 
   private Recovery() {}

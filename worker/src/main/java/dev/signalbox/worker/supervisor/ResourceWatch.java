@@ -38,10 +38,7 @@ final class ResourceWatch {
 
   private static final int UNLIMITED_PAUSE = 50;
 
-  /**
-   * A margin added to the supervisor's peak memory, because the kernel's RSS counters are
-   * approximate.
-   */
+  /** A margin on the supervisor's peak memory, as the kernel's RSS counters are approximate. */
   private static final long COUNTER_ERROR_BYTES = 2 << 20;
 
   private static final int REMOVALS_MAX = 50;
@@ -131,8 +128,7 @@ final class ResourceWatch {
     for (AttemptMeter meter : meters.values()) {
       if (ageMs(meter, nowNs) < SHORT_AGE_MS && meter.dueNs - nowNs <= 0) {
         meter.sample(List.of(meter.family.leader));
-        // This sampled only the main process. Leave an attempt older than SCAN_AGE_MS due, so that
-        // the next /proc scan samples all its processes.
+        // Leave an older attempt due, so that the next /proc scan samples all its processes.
         meter.dueNs =
             ageMs(meter, nowNs) < SCAN_AGE_MS
                 ? nowNs + intervalMs(meter, nowNs) * NS_PER_MS

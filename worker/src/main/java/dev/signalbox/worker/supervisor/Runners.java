@@ -70,7 +70,6 @@ final class Runners {
     buffer = shared.buffer();
   }
 
-  /** Whether an idle process has the requested command and environment. */
   boolean has(Order order) {
     Kind kind = Kind.of(order);
     return idle.stream().anyMatch(waiting -> waiting.runner().kind().equals(kind));
@@ -147,11 +146,7 @@ final class Runners {
     return true;
   }
 
-  /**
-   * Watches for the exit code that a reusable process sends after each attempt.
-   *
-   * @param answered called once the code is in {@link SupervisedAttempt#answer}
-   */
+  /** Calls {@code answered} once the process's exit code is in {@link SupervisedAttempt#answer}. */
   void listen(SupervisedAttempt attempt, Kind kind, int line, Runnable answered) {
     attempt.kind = kind;
     attempt.line = poller.add(line, Poller.IN, () -> readExitCode(attempt, answered));
@@ -168,8 +163,7 @@ final class Runners {
       poller.change(line, 0);
       answered.run();
     } else if (count != -Libc.EAGAIN && count != -Libc.EINTR) {
-      // The socket has closed, or the attempt is being stopped or has ended. Close this end so that
-      // the process exits instead of being reused.
+      // The socket has closed, or the attempt is stopping or over. Make the process exit.
       hangUp(attempt);
     }
   }

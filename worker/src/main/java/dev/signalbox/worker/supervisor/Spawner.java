@@ -44,7 +44,6 @@ final class Spawner {
       }
     }
 
-    /** A failed spawn, with a message for users. */
     record Failed(String message) implements Spawned {}
   }
 
@@ -75,9 +74,7 @@ final class Spawner {
   /** Larger than any C library's attributes, file actions or signal set. */
   private static final int STRUCT_BYTES = 512;
 
-  /**
-   * A shell script that sets limits and runs the program. Values are arguments, never interpolated.
-   */
+  /** Sets limits and runs the program. Values are arguments, never interpolated. */
   private static final String LIMITER =
       "[ -z \"$1\" ] || umask \"$1\" || exit 126; [ -z \"$2\" ] || ulimit -v \"$2\" || exit 126; "
           + "[ -z \"$3\" ] || { ulimit -S -t \"$3\" && ulimit -H -t $(($3 + 2)); } || exit 126; "
@@ -113,11 +110,7 @@ final class Spawner {
     check(() -> (int) ATTR_DEFAULT.invokeExact(libc.state(), attributes, all));
   }
 
-  /**
-   * Starts the requested process.
-   *
-   * @param marker stored in its environment and an rlimit, to identify its descendants
-   */
+  /** The marker goes into the process's environment and an rlimit, to identify its descendants. */
   Spawned spawn(Order order, String marker) {
     Cgroup cgroup = order.resources().isEmpty() ? null : cgroupFor(order);
     Spawned spawned = spawn(order, marker, cgroup);

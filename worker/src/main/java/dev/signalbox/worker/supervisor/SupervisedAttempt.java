@@ -48,10 +48,7 @@ final class SupervisedAttempt {
   /** The command and environment that another attempt must have to reuse the process. */
   Runners.@Nullable Kind kind;
 
-  /**
-   * The pooled process, while it is being handed from the pool to this attempt or back. Null while
-   * the attempt runs.
-   */
+  /** The pooled process on its way to this attempt or back. Null while the attempt runs. */
   Runners.@Nullable Runner runner;
 
   /** How many attempts the process has served, including this one. */
@@ -121,14 +118,13 @@ final class SupervisedAttempt {
             new PipeReader(shared, running.err(), output, err, changed));
   }
 
-  /** Passes input to the process, and calls back when there is room for more. */
-  void take(InputPart part, Consumer<InputTaken> tell) {
+  void take(InputPart part, Consumer<InputTaken> acknowledge) {
     if (outcome != null || ended != null) {
-      tell.accept(part.rejected());
+      acknowledge.accept(part.rejected());
     } else if (input == null) {
-      tell.accept(part.notTaken());
+      acknowledge.accept(part.notTaken());
     } else {
-      input.take(part, tell);
+      input.take(part, acknowledge);
     }
   }
 

@@ -83,7 +83,6 @@ final class Supervisor {
     return attempts.values();
   }
 
-  /** Returns the statuses that have yet to be sent to the client. */
   PendingStatuses statuses() {
     return statuses;
   }
@@ -92,11 +91,7 @@ final class Supervisor {
     return attempts.get(key);
   }
 
-  /**
-   * Restores the attempts from the journal.
-   *
-   * @param same false after a reboot or a directory copy, when the recorded pids are not ours
-   */
+  /** {@code same} is false after a reboot or a directory copy, when the pids are not ours. */
   void recover(Collection<Recovery.Remembered> remembered, boolean same) {
     begun = same;
     for (Recovery.Remembered past : remembered) {
@@ -333,8 +328,7 @@ final class Supervisor {
     } else if (attempt.drained()) {
       settle(attempt);
     } else if (!attempt.drainDue) {
-      // The attempt's processes are gone, but an unrelated process may keep an output pipe open
-      // forever. Wait only DRAIN_MS for the end of the output.
+      // The attempt's processes are gone, but an unrelated one may keep a pipe open forever.
       attempt.drainDue = true;
       timers.after(DRAIN_MS, () -> drain(attempt));
     }
@@ -373,9 +367,7 @@ final class Supervisor {
     advance(attempt);
   }
 
-  /**
-   * Syncs the output and reports the end, once all processes have ended and the pipes are drained.
-   */
+  /** Syncs the output and reports the end, once no process is left and the pipes are drained. */
   private void settle(SupervisedAttempt attempt) {
     attempt.closing = true;
     if (attempt.input != null) {

@@ -39,10 +39,7 @@ public final class SupervisorMain {
   /** File descriptors per attempt: stdout, stderr, stdin, the output file and the pidfd. */
   private static final int ATTEMPT_FILES = 5;
 
-  /**
-   * File descriptors reserved for the JVM, for spawning, scanning and killing, and for idle
-   * processes.
-   */
+  /** Descriptors for the JVM, for spawning, scanning and killing, and for idle processes. */
   private static final int RESERVED_FILES = 64;
 
   private static final int PR_SET_CHILD_SUBREAPER = 36;
@@ -71,9 +68,7 @@ public final class SupervisorMain {
     System.exit(new SupervisorMain(Path.of(args[0]).toAbsolutePath().normalize(), idleMs).run());
   }
 
-  /**
-   * Exits when any thread fails. Kills the tasks too, because nothing would enforce their lease.
-   */
+  /** Exits when any thread fails. Kills the tasks too, as nothing would enforce their lease. */
   private static void stop(Thread thread, Throwable failure) {
     try {
       System.err.println(
@@ -106,8 +101,7 @@ public final class SupervisorMain {
     Journal journal = new Journal(arena, HERE.resolve(SupervisorDirectory.JOURNAL));
     Recovery.Past past = Recovery.read(journal.replay());
     String incarnation = SupervisorDirectory.incarnation(HERE);
-    // Check whether the journal was written in this boot and this directory. Compare by prefix,
-    // because version 2 of the supervisor recorded only the first part, the boot id.
+    // Compare by prefix, because version 2 of the supervisor recorded only the boot id.
     boolean same = !past.incarnation().isEmpty() && incarnation.startsWith(past.incarnation());
     PipeReader.Shared shared =
         new PipeReader.Shared(
@@ -162,10 +156,7 @@ public final class SupervisorMain {
     }
   }
 
-  /**
-   * Leaves the server's session, so that signals to its terminal or group do not kill the
-   * supervisor.
-   */
+  /** Leaves the server's session, to escape signals to its terminal or process group. */
   private void detachFromServer() {
     // This fails harmlessly if the process already has its own session.
     libc.setsid();

@@ -17,14 +17,10 @@ import java.util.function.Predicate;
 final class WaitingOrders {
   static final int AT_ONCE = Runtime.getRuntime().availableProcessors();
 
-  /**
-   * If no process becomes free for this long, another is started. Roughly the duration of a start.
-   */
+  /** If no process becomes free for this long, about the time of a start, another is started. */
   private static final long STANDSTILL_MS = 300;
 
-  /**
-   * After this wait a request gets a new process anyway, since the existing ones cannot keep up.
-   */
+  /** After this wait a request gets a new process anyway: the existing ones cannot keep up. */
   private static final long WAIT_MS = 1_000;
 
   /** The limit on concurrent attempts. {@code live} supplies the current count. */
@@ -38,24 +34,18 @@ final class WaitingOrders {
 
   private final Timers timers;
   private final Room room;
-  private final Predicate<Order> free;
+  private final Predicate<Order> hasIdleRunner;
   private final BiConsumer<AttemptKey, Order> begin;
   private final Map<AttemptKey, Waiting> waiting = new LinkedHashMap<>();
   private int serving;
-  private boolean fullTold;
-  private long cameFreeNs = System.nanoTime();
+  private boolean fullLogged;
+  private long freedNs = System.nanoTime();
 
-  /**
-   * Creates the queue.
-   *
-   * @param free tests whether an idle process can take a start request
-   * @param begin starts the requested attempt
-   */
   WaitingOrders(
-      Timers timers, Room room, Predicate<Order> free, BiConsumer<AttemptKey, Order> begin) {
+      Timers timers, Room room, Predicate<Order> hasIdleRunner, BiConsumer<AttemptKey, Order> begin) {
     this.timers = timers;
     this.room = room;
-    this.free = free;
+    this.hasIdleRunner = hasIdleRunner;
     this.begin = begin;
   }
 
@@ -65,18 +55,18 @@ final class WaitingOrders {
       return;
     }
     waiting.put(key, new Waiting(order, System.nanoTime()));
-    if (isItsTurn(order)) {
+    if (canStart(order)) {
       begin(key);
     } else if (!order.serial()) {
-      tellFull();
+      logFull();
     } else {
-      timers.after(STANDSTILL_MS, () -> look(key));
+      timers.after(STANDSTILL_MS, () -> recheck(key));
     }
   }
 
-  private void tellFull() {
-    if (!fullTold) {
-      fullTold = true;
+  private void logFull() {
+    if (!fullLogged) {
+      fullLogged = true;
       System.err.println(
           "task supervisor: attempts are waiting because only "
               + room.attemptsMax()
@@ -84,7 +74,7 @@ final class WaitingOrders {
     }
   }
 
-  private void look(AttemptKey key) {
+  private void recheck(AttemptKey key) {
     Waiting order = waiting.get(key);
     if (order == null) {
       return;
@@ -92,14 +82,14 @@ final class WaitingOrders {
     long nowNs = System.nanoTime();
     long leftMs =
         Math.min(
-            STANDSTILL_MS - (nowNs - cameFreeNs) / 1_000_000,
+            STANDSTILL_MS - (nowNs - freedNs) / 1_000_000,
             WAIT_MS - (nowNs - order.sinceNs()) / 1_000_000);
     if (leftMs > 0) {
-      timers.after(leftMs, () -> look(key));
+      timers.after(leftMs, () -> recheck(key));
     } else if (room.isLeft()) {
       begin(key);
     } else {
-      timers.after(WAIT_MS, () -> look(key));
+      timers.after(WAIT_MS, () -> recheck(key));
     }
   }
 
@@ -107,10 +97,10 @@ final class WaitingOrders {
   void over(boolean serial) {
     if (serial) {
       serving--;
-      cameFreeNs = System.nanoTime();
+      freedNs = System.nanoTime();
     }
     waiting.entrySet().stream()
-        .filter(next -> isItsTurn(next.getValue().order()))
+        .filter(next -> canStart(next.getValue().order()))
         .findFirst()
         .ifPresent(next -> begin(next.getKey()));
   }
@@ -130,8 +120,8 @@ final class WaitingOrders {
     all.forEach(this::begin);
   }
 
-  private boolean isItsTurn(Order order) {
-    return room.isLeft() && (!order.serial() || serving < AT_ONCE || free.test(order));
+  private boolean canStart(Order order) {
+    return room.isLeft() && (!order.serial() || serving < AT_ONCE || hasIdleRunner.test(order));
   }
 
   private void begin(AttemptKey key) {

@@ -61,12 +61,7 @@ public final class DefaultDatabases {
   private final Path shared;
   private final Map<String, Lock> locks = new ConcurrentHashMap<>();
 
-  /**
-   * Creates an instance.
-   *
-   * @param env the variables of the SQL process
-   * @param shared the server's own database
-   */
+  /** {@code env} is for the SQL process, and {@code shared} is the server's own database. */
   public DefaultDatabases(List<String> sqlProgram, Map<String, String> env, Path shared) {
     this.sqlProgram = List.copyOf(sqlProgram);
     this.env = Map.copyOf(env);
@@ -111,10 +106,7 @@ public final class DefaultDatabases {
     return Stream.of(result.text().split("/", -1)).filter(Bounds::isName).toList();
   }
 
-  /**
-   * Copies a namespace's database. The receiver is called on another thread, even briefly after a
-   * timeout.
-   */
+  /** The receiver is called on another thread, even briefly after a timeout. */
   public void read(String namespace, String owner, DatabaseFrame.Receiver to) throws IOException {
     Lock lock = lock(namespace);
     try {

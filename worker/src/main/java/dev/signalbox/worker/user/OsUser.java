@@ -23,11 +23,7 @@ public record OsUser(String name, long uid, long gid, String groups, String home
   private static final int NOT_FOUND = 2;
   private static final int PASSWD_FIELDS = 7;
 
-  /**
-   * Looks up the user of a policy: a name, UID or UID:GID.
-   *
-   * @throws FileProblem if there is no such account, or if it is root or this process's user
-   */
+  /** Looks up a name, UID or UID:GID. Rejects an unknown name, root and this process's user. */
   public static OsUser resolve(String given) throws IOException {
     OsUser user = lookUp(given);
     if (user.uid == 0
@@ -82,7 +78,6 @@ public record OsUser(String name, long uid, long gid, String groups, String home
     }
   }
 
-  /** Whether the process has the privileges to run tasks as other users. */
   public static boolean canSwitch(ProcessHandle process) throws IOException {
     Privileges privileges = Privileges.of(process);
     // Only ambient capabilities reach the children of a process that is not root.

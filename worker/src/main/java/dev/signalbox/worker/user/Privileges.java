@@ -7,12 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/**
- * What a process passes on to its children: user, groups, capabilities, umask and resource limits.
- *
- * @param status lines of /proc/PID/status
- * @param limits the text of /proc/PID/limits
- */
+/** What a process passes on to its children, from /proc/PID/status and /proc/PID/limits. */
 public record Privileges(List<String> status, String limits) {
   private static final Pattern INHERITED =
       Pattern.compile("(Uid|Gid|Groups|Umask|Cap\\w+|NoNewPrivs|Seccomp):.*");

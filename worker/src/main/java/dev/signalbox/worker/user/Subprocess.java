@@ -103,8 +103,7 @@ public record Subprocess(List<String> argv, Duration timeout) {
 
   private static <T> Future<T> start(Callable<T> work) {
     FutureTask<T> task = new FutureTask<>(work);
-    // Use a platform thread, because a virtual thread that blocks on a process's pipe would pin its
-    // carrier thread.
+    // A virtual thread that blocks on a process's pipe would pin its carrier thread.
     Thread.ofPlatform().daemon().name("subprocess").start(task);
     return task;
   }

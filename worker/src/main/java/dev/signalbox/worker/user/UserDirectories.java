@@ -31,8 +31,7 @@ public final class UserDirectories {
   public UserDirectory create(AttemptKey key, OsUser user) throws IOException {
     Path parent = Path.of(System.getenv().getOrDefault("SIGNALBOX_TASK_DIR", "/var/tmp"));
     Path path = parent.toAbsolutePath().normalize().resolve("signalbox-task-" + UUID.randomUUID());
-    // Write the file that records the directory's path and user before creating the directory, so
-    // that a crash cannot leave a directory that is never cleaned up.
+    // Write the record first, so that a crash cannot leave a directory that is never cleaned up.
     Path next = Files.createDirectories(records).resolve(name(key) + ".next");
     Files.write(
         next,

@@ -22,10 +22,7 @@ public record UserDirectory(OsUser user, Path path) {
   private static final String HIDDEN = "SIGNALBOX_ENV_";
   private static final List<String> INHERITED = List.of("PATH", "LANG", "TZ");
 
-  /**
-   * A shell script that writes a tar archive of the paths listed on stdin. Each line is "t PATH"
-   * for a directory tree, or "f PATH" for a regular file.
-   */
+  /** Writes a tar of the paths on stdin: "t PATH" is a directory tree, "f PATH" a regular file. */
   private static final String PACK =
       """
       cd -- "$1" 2>/dev/null || { cat >/dev/null; exit 0; }
@@ -38,10 +35,7 @@ public record UserDirectory(OsUser user, Path path) {
       done | tar -cf - --hard-dereference --null -T -
       """;
 
-  /**
-   * A shell script that deletes directory trees. If that fails, it makes the directories writable
-   * and retries, because some package managers create read-only ones.
-   */
+  /** Deletes directory trees, even the read-only ones that some package managers create. */
   private static final String REMOVE =
       """
       rm -rf -- "$@" 2>/dev/null && exit
@@ -59,9 +53,7 @@ public record UserDirectory(OsUser user, Path path) {
     return path.resolve("values");
   }
 
-  /**
-   * Returns the attempt's directory in shared memory, for secret files that must not reach a disk.
-   */
+  /** The attempt's directory in shared memory, for secret files that must not reach a disk. */
   public Path inMemory() {
     return Path.of("/dev/shm").resolve(path.getFileName() + "-memory");
   }
@@ -107,8 +99,7 @@ public record UserDirectory(OsUser user, Path path) {
   }
 
   private void unpack(Path target, Duration timeout, Subprocess.Input archive) throws IOException {
-    // tar may exit before it reads the archive's trailing padding, so "cat" consumes the rest to
-    // avoid a broken pipe.
+    // tar may not read the archive's trailing padding, so "cat" prevents a broken pipe.
     String script = "cd -- \"$1\" && tar -xmf - --no-overwrite-dir && cat >/dev/null";
     check(user.shell(timeout, script, target.toString()).run(archive, InputStream::readAllBytes));
   }
@@ -151,9 +142,7 @@ public record UserDirectory(OsUser user, Path path) {
     return result;
   }
 
-  /**
-   * Returns the task's default variables. Others, even those in worker.env-pass, are not inherited.
-   */
+  /** The task's default variables. Others, even those in worker.env-pass, are not inherited. */
   public Map<String, String> baseEnv(Map<String, String> worker) {
     Map<String, String> env = new TreeMap<>(worker);
     env.keySet().retainAll(INHERITED);

@@ -98,8 +98,7 @@ public record AttemptNotes(Path directory) {
         List.of(
             VERSION,
             note.stop().map(AttemptState::name).orElse(NO_STOP),
-            // Store the output file's path as a relative one, because the data directory may be
-            // moved.
+            // Relative, because the data directory may be moved.
             directory.relativize(note.output().toAbsolutePath().normalize()),
             progress.logBegins(),
             note.sql(),
@@ -151,7 +150,6 @@ public record AttemptNotes(Path directory) {
     remove(directory.resolve(container));
   }
 
-  /** Deletes the recovery files of containers that {@code wanted} does not match. */
   public void retain(Predicate<String> wanted) {
     try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
       for (Path file : files) {

@@ -27,11 +27,7 @@ public final class AttemptThread {
   /** Asks the engine once to stop the attempt. */
   @FunctionalInterface
   public interface StopCall {
-    /**
-     * Returns whether the attempt was running.
-     *
-     * @throws IOException if the call must be repeated
-     */
+    /** Returns whether the attempt was running. After an IOException, the call is repeated. */
     boolean stop(long graceSeconds) throws IOException;
   }
 
@@ -72,10 +68,7 @@ public final class AttemptThread {
     return closed;
   }
 
-  /**
-   * Records a stop request; the first one sets the final state. Returns whether this one shortens
-   * the grace period.
-   */
+  /** The first request sets the final state. Returns whether this one shortens the grace period. */
   public synchronized boolean requestStop(AttemptState state, long afterMs) {
     if (afterMs >= graceMs) {
       return false;

@@ -10,9 +10,7 @@ import dev.signalbox.core.text.ByteSizes;
 public final class OutOfMemory {
   private OutOfMemory() {}
 
-  /**
-   * Returns the failed outcome. {@code limitBytes} is the container's memory limit, or 0 for none.
-   */
+  /** {@code limitBytes} is the container's memory limit, or 0 for none. */
   public static Outcome of(int exitCode, long limitBytes) {
     String limit =
         limitBytes > 0 ? "its limit of " + ByteSizes.text(limitBytes) : "the machine's free memory";

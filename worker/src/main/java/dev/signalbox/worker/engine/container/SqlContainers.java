@@ -37,8 +37,7 @@ public record SqlContainers(long memoryBytesMax, long outputBytesMax) {
       return order;
     }
     Action.Sql sql = database.sql();
-    // Check that the task can run on its container engine. The engine may be its queue's default,
-    // which was not validated if a schedule started the run.
+    // The engine may be the queue's default, which is not validated for a scheduled run.
     Optional<String> problem = Engines.problem(task);
     if (problem.isPresent()) {
       throw new CannotRunException(ErrorCode.SPEC_INVALID, problem.get());

@@ -21,11 +21,7 @@ public final class SqlLog extends LineSink {
     this.writer = writer;
   }
 
-  /**
-   * Returns a parser for the spool file, to which the SQL process writes its remaining results
-   * after it stops sending them through the container's log. The parser continues at this one's
-   * offset.
-   */
+  /** A parser that continues at this offset in the spool file, which has the remaining results. */
   public SqlLog rest() {
     SqlLog rest = new SqlLog(writer);
     rest.offset = offset;

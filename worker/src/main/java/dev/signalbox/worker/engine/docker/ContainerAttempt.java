@@ -36,12 +36,7 @@ import org.slf4j.LoggerFactory;
 final class ContainerAttempt {
   private static final Logger LOG = LoggerFactory.getLogger(ContainerAttempt.class);
 
-  /**
-   * What all attempts share.
-   *
-   * @param secrets the values to mask, for the attempts that have any
-   * @param workspaces for the attempts that receive or produce files
-   */
+  /** What all attempts share. The maps have only the attempts with secrets or files. */
   record Tools(
       DockerApi docker,
       AttemptNotes notes,
@@ -80,7 +75,7 @@ final class ContainerAttempt {
   private boolean outputWhole;
 
   /** Whether Docker was unavailable since the container was last seen running. */
-  private boolean daemonWasAway;
+  private boolean daemonWasDown;
 
   private volatile boolean ended;
 
@@ -115,7 +110,6 @@ final class ContainerAttempt {
     return this;
   }
 
-  /** Stops watching. The container keeps running. */
   void close() {
     thread.close();
   }
@@ -154,15 +148,15 @@ final class ContainerAttempt {
     }
   }
 
-  private void note(Optional<AttemptState> asked) throws IOException {
-    tools.notes().write(container, noted.withStop(asked));
+  private void note(Optional<AttemptState> stopState) throws IOException {
+    tools.notes().write(container, noted.withStop(stopState));
   }
 
   private void run() {
     Backoff backoff = AttemptThread.newBackoff();
     while (!thread.isClosed()) {
       try {
-        end(live());
+        end(runToEnd());
         return;
       } catch (CannotRunException e) {
         end(End.now(e.outcome()));
@@ -180,7 +174,7 @@ final class ContainerAttempt {
         // An interrupt means that the attempt was stopped or the engine closed, which the next loop
         // iteration handles. Any other I/O error means that Docker is unreachable, so wait for it.
         if (!Thread.interrupted()) {
-          daemonWasAway |= thread.hasStarted() && !outputWhole;
+          daemonWasDown |= thread.hasStarted() && !outputWhole;
           thread.awaitEngine("Docker", "Docker is not responding", e, backoff);
         }
       }
@@ -194,7 +188,7 @@ final class ContainerAttempt {
     thread.reportEnded(end.outcome(), end.outputBytes(), end.endedMs());
   }
 
-  private End live() throws IOException, InterruptedException, CannotRunException {
+  private End runToEnd() throws IOException, InterruptedException, CannotRunException {
     synchronized (this) {
       if (thread.requestedStop().isPresent() && maker.isPresent()) {
         return stoppedEarly();
@@ -221,7 +215,7 @@ final class ContainerAttempt {
       }
     }
     thread.reportStarted(state.startedMs());
-    daemonWasAway &= !state.running();
+    daemonWasDown &= !state.running();
     return state.running() ? follow() : read(found);
   }
 
@@ -243,7 +237,7 @@ final class ContainerAttempt {
     try (HttpExchange log = tools.docker().logs(container, false);
         OutputWriter writer = writer()) {
       copy(log, writer);
-      return judge(state, writer);
+      return finish(state, writer);
     }
   }
 
@@ -286,28 +280,25 @@ final class ContainerAttempt {
       }
       synchronized (this) {
         if (thread.requestedStop().isPresent()) {
-          // Repeat the stop request. If it was sent while the container was still starting, it had
-          // no effect.
+          // A stop that was sent while the container was still starting had no effect.
           endContainer();
         }
       }
       thread.reportStarted(System.currentTimeMillis());
-      return first ? attend(output) : follow();
+      return first ? readAttached(output) : follow();
     }
   }
 
   /** Reads the output of a container that was attached before its start. */
-  private End attend(HttpExchange output) throws IOException, InterruptedException {
+  private End readAttached(HttpExchange output) throws IOException, InterruptedException {
     try (OutputWriter writer = writer()) {
       copy(output, writer);
       Optional<ContainerState> state = tools.docker().inspect(container);
       if (state.isEmpty() || !state.get().running()) {
-        return judge(state, writer);
+        return finish(state, writer);
       }
     }
-    // The output stream ended, yet the container is reported as running. Podman closes the stream
-    // before it records the exit, so this is not an outage: follow the log until the container
-    // ends.
+    // Not an outage: Podman closes the stream before it records the container's exit.
     return follow();
   }
 
@@ -336,27 +327,23 @@ final class ContainerAttempt {
 
   private End gone() throws IOException, InterruptedException {
     try (OutputWriter writer = writer()) {
-      return judge(Optional.empty(), writer);
+      return finish(Optional.empty(), writer);
     }
   }
 
-  /**
-   * Decides the outcome, once the output is complete.
-   *
-   * @param state empty if the container is gone
-   */
-  private End judge(Optional<ContainerState> state, OutputWriter writer)
+  /** Decides the outcome once the output is complete. A removed container has no state. */
+  private End finish(Optional<ContainerState> state, OutputWriter writer)
       throws IOException, InterruptedException {
     long bytes = writer.finish();
     outputWhole = true;
     long endedMs = state.map(ContainerState::endedMs).orElseGet(System::currentTimeMillis);
     int code = state.map(ContainerState::exitCode).orElse(-1);
-    Optional<AttemptState> asked = asked();
+    Optional<AttemptState> stopState = stopState();
     Outcome outcome;
-    if (asked.isPresent() && asked.get() != AttemptState.LOST) {
-      String why = asked.get() == AttemptState.TIMED_OUT ? "timed out" : "cancelled";
-      outcome = new Outcome(asked.get(), code, 0, why + ", ended with exit code " + code);
-    } else if (asked.isPresent() || lease.isOver()) {
+    if (stopState.isPresent() && stopState.get() != AttemptState.LOST) {
+      String why = stopState.get() == AttemptState.TIMED_OUT ? "timed out" : "cancelled";
+      outcome = new Outcome(stopState.get(), code, 0, why + ", ended with exit code " + code);
+    } else if (stopState.isPresent() || lease.isOver()) {
       outcome = Outcome.lost(AttemptThread.LEASE_EXPIRED);
     } else if (state.isPresent()) {
       outcome = withValues(SqlLog.checked(state.get().outcome(writer.lastError()), resultsWhole));
@@ -371,7 +358,7 @@ final class ContainerAttempt {
     if (files.isPresent() && Collected.appliesTo(outcome)) {
       outcome = files.get().collect().addTo(outcome);
     }
-    if (daemonWasAway && !noted.sql() && outcome.message().isEmpty()) {
+    if (daemonWasDown && !noted.sql() && outcome.message().isEmpty()) {
       outcome =
           outcome.because(
               ErrorCode.CONTAINER_OUTPUT_LOST.message(
@@ -404,7 +391,7 @@ final class ContainerAttempt {
   }
 
   /** The requested state, if a stop has ended the container. */
-  private Optional<AttemptState> asked() {
+  private Optional<AttemptState> stopState() {
     List<CompletableFuture<Boolean>> all;
     synchronized (this) {
       all = List.copyOf(stops);

@@ -67,8 +67,7 @@ final class ContainerConfig {
 
   private static void program(ObjectNode config, Action action, Container container) {
     if (action instanceof Action.Script script) {
-      // Override the image's entry point, which expects its own arguments and would not run the
-      // script.
+      // The image's entry point expects its own arguments, and would not run the script.
       ArrayNode argv = config.putArray("Entrypoint");
       container.entrypoint().forEach(argv::add);
       if (!script.text().startsWith("#!")) {
@@ -91,9 +90,7 @@ final class ContainerConfig {
     }
   }
 
-  /**
-   * Selects a lossless log driver and prevents rotation, because output is read back from the log.
-   */
+  /** Selects a lossless log driver without rotation, as output is read back from the log. */
   private static void log(ObjectNode log, boolean podman) {
     ObjectNode options = log.put("Type", podman ? "k8s-file" : "local").putObject("Config");
     options.put("max-size", "1000000g");
@@ -142,10 +139,7 @@ final class ContainerConfig {
     }
   }
 
-  /**
-   * Whether the script must be uploaded as a file. An upload costs half as much as a container
-   * start, so scripts are passed as shell arguments when possible.
-   */
+  /** An upload costs half a container start, so scripts are shell arguments when possible. */
   static boolean isFile(Action.Script script) {
     return script.text().startsWith("#!") || Bounds.bytes(script.text()) > Bounds.VALUE_BYTES_MAX;
   }

@@ -14,11 +14,7 @@ import java.util.Map;
 
 /** Copies a workspace into a container that has not started, and artifacts out of an ended one. */
 record ContainerFiles(DockerApi docker, String container, Workspace workspace) {
-  /**
-   * Copies the attempt's input files into the container.
-   *
-   * @throws IOException if the Docker daemon cannot be reached
-   */
+  /** An IOException means that the Docker daemon cannot be reached. */
   void copyIn() throws IOException, CannotRunException {
     for (Workspace.Upload upload : workspace.uploads()) {
       Path archive = pack(upload);
@@ -44,11 +40,7 @@ record ContainerFiles(DockerApi docker, String container, Workspace workspace) {
     }
   }
 
-  /**
-   * Copies the artifacts out of the container and stores them.
-   *
-   * @throws IOException if the Docker daemon cannot be reached
-   */
+  /** Also stores the artifacts. An IOException means that the daemon cannot be reached. */
   Collected collect() throws IOException, InterruptedException {
     for (String root : workspace.artifactRoots()) {
       try (HttpExchange archive =

@@ -26,11 +26,7 @@ record ContainerMaker(
     String container,
     DockerEngine.Owner owner,
     AttemptListener listener) {
-  /**
-   * Creates the container, or reuses an existing one with the same name.
-   *
-   * @return whether the container is new, and so has never run
-   */
+  /** Creates the container, or reuses one of the same name. Returns whether it is new. */
   boolean make() throws IOException, CannotRunException {
     boolean fresh = create();
     if (order.task().action() instanceof Action.Script script && ContainerConfig.isFile(script)) {
@@ -88,8 +84,7 @@ record ContainerMaker(
         throw e;
       }
       if (docker.inspect(container).isEmpty()) {
-        // The name is taken, but no such container exists. Docker reserves a name during creation
-        // and briefly after removal, so throw an IOException to make the caller retry.
+        // Docker reserves a name during creation and briefly after removal. The caller retries.
         throw new IOException("the container " + container + " is being created or removed");
       }
       return false;
@@ -105,8 +100,7 @@ record ContainerMaker(
     List<String> problems = new ArrayList<>();
     Optional<ObjectNode> login =
         own.map(RegistryLogin::json).or(() -> storedLogin(image, problems));
-    // If the pull fails with the credentials from "docker login", retry anonymously: they may have
-    // expired, and the image may be public.
+    // Retry anonymously: the "docker login" credentials may be stale, and the image public.
     if (tryPull(image, login, problems)
         || (own.isEmpty()
             && login.isPresent()
@@ -122,8 +116,7 @@ record ContainerMaker(
 
   private Optional<ObjectNode> storedLogin(String image, List<String> problems) {
     if (!order.policy().runsAsServer()) {
-      // The task runs as another OS user, so it must not use the "docker login" credentials of the
-      // worker's user.
+      // A task of another OS user must not use the worker's "docker login" credentials.
       return Optional.empty();
     }
     try {
@@ -146,14 +139,14 @@ record ContainerMaker(
   }
 
   /** Converts the daemon's error for a create or start request into an error for users. */
-  static CannotRunException rejected(String words) {
+  static CannotRunException rejected(String message) {
     boolean noProgram =
-        words.contains("executable file not found")
-            || words.toLowerCase(Locale.ROOT).contains("no such file or directory");
+        message.contains("executable file not found")
+            || message.toLowerCase(Locale.ROOT).contains("no such file or directory");
     return new CannotRunException(
         noProgram
             ? ErrorCode.CONTAINER_PROGRAM_NOT_FOUND.message(
-                "the program or its interpreter was not found in the image: " + words)
-            : ErrorCode.CONTAINER_REJECTED.message("Docker rejected the container: " + words));
+                "the program or its interpreter was not found in the image: " + message)
+            : ErrorCode.CONTAINER_REJECTED.message("Docker rejected the container: " + message));
   }
 }

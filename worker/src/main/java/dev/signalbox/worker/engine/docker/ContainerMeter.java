@@ -43,10 +43,7 @@ final class ContainerMeter {
     }
   }
 
-  /**
-   * Records a sample, excluding the page cache as for processes. Field names differ between cgroup
-   * v2, v1 and Podman.
-   */
+  /** Excludes the page cache, as for processes. Fields differ in cgroup v2, v1 and Podman. */
   void add(JsonNode stats) {
     JsonNode memory = stats.path("memory_stats");
     JsonNode parts = memory.path("stats");

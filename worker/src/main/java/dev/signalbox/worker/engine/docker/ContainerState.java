@@ -56,16 +56,12 @@ record ContainerState(
         inspected.path("Config").path("Labels").has(ContainerConfig.RESOURCES_LABEL));
   }
 
-  /**
-   * Converts the container's exit status into an outcome.
-   *
-   * @param lastError the last text on stderr
-   */
+  /** {@code lastError} is the last text on stderr. */
   Outcome outcome(String lastError) {
     int init = lastError.indexOf(INIT_FAILED);
     if (exitCode == NOT_FOUND && init >= 0) {
-      String words = lastError.substring(lastError.indexOf(']', init) + 1).strip();
-      return Outcome.failed(String.valueOf(ContainerMaker.rejected(words).getMessage()));
+      String message = lastError.substring(lastError.indexOf(']', init) + 1).strip();
+      return ContainerMaker.rejected(message).outcome();
     }
     Matcher podman = PODMAN_INIT_FAILED.matcher(lastError);
     if (exitCode != 0 && podman.find()) {

@@ -45,8 +45,8 @@ final class DockerApi {
     private static final long serialVersionUID = 1;
     private final int status;
 
-    RejectedException(int status, String words) {
-      super(words);
+    RejectedException(int status, String message) {
+      super(message);
       this.status = status;
     }
 
@@ -69,12 +69,12 @@ final class DockerApi {
   void ping() throws IOException {
     try (HttpExchange exchange = new HttpExchange(host.address(), request("GET", "/_ping"))) {
       check(exchange);
-      String[] told = exchange.header("api-version").split("\\.", -1);
-      if (told.length != 2 || !told[0].equals("1") || !told[1].matches("[0-9]{1,4}")) {
+      String[] parts = exchange.header("api-version").split("\\.", -1);
+      if (parts.length != 2 || !parts[0].equals("1") || !parts[1].matches("[0-9]{1,4}")) {
         throw new IOException(host + " responds, but is not a Docker daemon");
       }
       podman = !exchange.header("libpod-api-version").isEmpty();
-      version = "/v1." + Math.min(MINOR_MAX, Integer.parseInt(told[1]));
+      version = "/v1." + Math.min(MINOR_MAX, Integer.parseInt(parts[1]));
     }
   }
 
@@ -97,7 +97,6 @@ final class DockerApi {
     call(new Request("PUT", "/containers/" + name + "/archive?path=/", TAR_TYPE, tar));
   }
 
-  /** Unpacks a tar file at the container's root. */
   void unpack(String name, Path tar) throws IOException {
     String target = "/containers/" + name + "/archive?path=/";
     call(new Request("PUT", target, TAR_TYPE, NOTHING, Optional.of(tar)));
@@ -127,11 +126,7 @@ final class DockerApi {
     return call(request("POST", "/containers/" + name + "/start")) != 304;
   }
 
-  /**
-   * Sends the stop signal, kills the container after the timeout, and blocks until it has ended.
-   *
-   * @return false if it was not running
-   */
+  /** Signals, kills after the timeout, and waits for the end. False if it was not running. */
   boolean stop(String name, long seconds) throws IOException {
     return call(request("POST", "/containers/" + name + "/stop?t=" + seconds)) != 304;
   }
@@ -148,7 +143,6 @@ final class DockerApi {
     }
   }
 
-  /** Returns a running container's current resource usage. */
   JsonNode stats(String name) throws IOException {
     String query = "/stats?stream=false&one-shot=true";
     try (HttpExchange exchange = open(request("GET", "/containers/" + name + query))) {
@@ -161,11 +155,7 @@ final class DockerApi {
     return open(request("POST", "/containers/" + name + "/attach?stream=1&stdout=1&stderr=1"));
   }
 
-  /**
-   * Streams the container's log in Docker's multiplexed format.
-   *
-   * @param follow whether to continue until the container ends, which may miss the last lines
-   */
+  /** Streams the multiplexed log. Following it to the container's end may miss the last lines. */
   HttpExchange logs(String name, boolean follow) throws IOException {
     String query = "/logs?stdout=1&stderr=1&follow=" + (follow ? 1 : 0);
     return open(request("GET", "/containers/" + name + query));
@@ -194,7 +184,6 @@ final class DockerApi {
     return request("DELETE", "/containers/" + name + "?force=1&v=1");
   }
 
-  /** All containers that have this label. */
   List<Listed> list(String label, String value) throws IOException {
     ObjectNode filters = Json.MAPPER.createObjectNode();
     filters.putArray("label").add(label + "=" + value);

@@ -16,7 +16,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The daemon and the registry logins that the {@code docker} command would use. */
+/**
+ * The daemon and the registry logins that the {@code docker} command would use. The messages of
+ * IOExceptions are for users.
+ */
 public final class DockerCliConfig {
   private final Map<String, String> environment;
   private final Path directory;
@@ -32,11 +35,7 @@ public final class DockerCliConfig {
     return environment.getOrDefault(name, "");
   }
 
-  /**
-   * The daemon that {@code DOCKER_HOST} or the current context selects; empty for the default one.
-   *
-   * @throws IOException if it cannot be used, with a message for users
-   */
+  /** The daemon that {@code DOCKER_HOST} or the current context selects; empty for the default. */
   public Optional<DockerHost> host() throws IOException {
     String host = variable("DOCKER_HOST");
     if (!host.isEmpty()) {
@@ -74,11 +73,7 @@ public final class DockerCliConfig {
     }
   }
 
-  /**
-   * What {@code docker login} has stored for an image's registry, in the form of the API.
-   *
-   * @throws IOException if that cannot be read, with a message for users
-   */
+  /** What {@code docker login} has stored for an image's registry, in the form of the API. */
   Optional<ObjectNode> login(String image) throws IOException {
     String registry = RegistryLogin.registryOf(image);
     JsonNode config = read(directory.resolve("config.json"));

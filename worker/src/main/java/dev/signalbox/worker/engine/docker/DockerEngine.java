@@ -35,24 +35,14 @@ import org.slf4j.LoggerFactory;
 public final class DockerEngine implements Engine {
   private static final Logger LOG = LoggerFactory.getLogger(DockerEngine.class);
 
-  /**
-   * Identifies the owner of containers.
-   *
-   * @param cluster an alphanumeric id that distinguishes clusters sharing a daemon
-   * @param worker the worker's id
-   */
+  /** The owner of containers. The alphanumeric cluster id lets clusters share a daemon. */
   public record Owner(String cluster, String worker) {
     String container(AttemptKey key) {
       return "signalbox-" + cluster + "-" + key.run() + "-" + key.task() + "-" + key.number();
     }
   }
 
-  /**
-   * The engine's settings.
-   *
-   * @param directory the worker's directory
-   * @param outputBytesMax the limit on an attempt's stored output
-   */
+  /** {@code directory} is the worker's. {@code outputBytesMax} applies to each attempt. */
   public record Config(
       DockerHost host, Path directory, Owner owner, long outputBytesMax, SqlContainers sql) {}
 
@@ -63,7 +53,6 @@ public final class DockerEngine implements Engine {
   private final DockerHost host;
   private final Supervisors supervisors;
 
-  /** The values to mask, for attempts that have secrets. */
   private final Map<AttemptKey, List<String>> secrets = new ConcurrentHashMap<>();
 
   private final Map<AttemptKey, Workspace> workspaces = new ConcurrentHashMap<>();
@@ -71,11 +60,6 @@ public final class DockerEngine implements Engine {
   /** The attempts by container name. */
   private final Map<String, ContainerAttempt> attempts = new ConcurrentHashMap<>();
 
-  /**
-   * Creates the engine.
-   *
-   * @param supervisors remove the containers when the lease expires, even if the worker is down
-   */
   public DockerEngine(Config config, Supervisors supervisors, AttemptListener listener) {
     owner = config.owner();
     DockerApi docker = new DockerApi(config.host());
@@ -194,7 +178,6 @@ public final class DockerEngine implements Engine {
     }
   }
 
-  /** Closes the engine. The containers keep running. */
   @Override
   public void close() {
     LOG.debug("event=closed attempts={}", attempts.size());

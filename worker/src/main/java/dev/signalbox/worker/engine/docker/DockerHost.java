@@ -9,21 +9,13 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/**
- * The address of a Docker daemon.
- *
- * @param text the address as a URL
- */
+/** The address of a Docker daemon, with its URL as {@code text}. */
 public record DockerHost(String text, SocketAddress address) {
   private static final Pattern TCP =
       Pattern.compile("tcp://([^/:]+|\\[[0-9a-fA-F:]+]):([0-9]{1,5})/?");
   private static final Path USUAL = Path.of("/var/run/docker.sock");
 
-  /**
-   * Reads {@code unix:///PATH} or {@code tcp://HOST:PORT}.
-   *
-   * @throws IllegalArgumentException if it is neither
-   */
+  /** Reads {@code unix:///PATH} or {@code tcp://HOST:PORT}, or throws IllegalArgumentException. */
   public static DockerHost parse(String text) {
     if (text.startsWith("unix:///")) {
       return new DockerHost(text, UnixDomainSocketAddress.of(text.substring("unix://".length())));
@@ -41,10 +33,7 @@ public record DockerHost(String text, SocketAddress address) {
         text, new InetSocketAddress(tcp.group(1), Integer.parseInt(tcp.group(2))));
   }
 
-  /**
-   * Returns the default socket if it exists and is writable. Does not connect, because socket
-   * activation would start the daemon.
-   */
+  /** The default socket, if writable. Does not connect, which could start the daemon. */
   public static Optional<DockerHost> usual() {
     return Files.isWritable(USUAL) ? Optional.of(parse("unix://" + USUAL)) : Optional.empty();
   }
@@ -56,7 +45,6 @@ public record DockerHost(String text, SocketAddress address) {
         : address.toString();
   }
 
-  /** Whether the address is a Unix socket or a loopback address. */
   public boolean isLocal() {
     return !(address instanceof InetSocketAddress tcp)
         || (tcp.getAddress() != null && tcp.getAddress().isLoopbackAddress());

@@ -27,13 +27,7 @@ final class HttpExchange implements AutoCloseable {
   private static final int BUFFER_BYTES = 64 * 1024;
   private static final int LINE_BYTES_MAX = 64 * 1024;
 
-  /**
-   * An HTTP request.
-   *
-   * @param target path and query
-   * @param header one extra header line, such as the content type
-   * @param file the body, if it is too large for memory
-   */
+  /** A request with one extra header line. A body too large for memory is in {@code file}. */
   record Request(String method, String target, String header, byte[] body, Optional<Path> file) {
     Request(String method, String target, String header, byte[] body) {
       this(method, target, header, body, Optional.empty());

@@ -24,11 +24,7 @@ final class Leftovers implements AutoCloseable {
   private final Predicate<String> wanted;
   private final ScheduledExecutorService thread = new Scheduler("container-leftovers");
 
-  /**
-   * Creates the cleaner.
-   *
-   * @param wanted tests whether a container name belongs to an attempt that is still tracked
-   */
+  /** {@code wanted} matches the container names of the attempts that are still tracked. */
   Leftovers(DockerApi docker, DockerEngine.Owner owner, Predicate<String> wanted) {
     this.docker = docker;
     this.owner = owner;
@@ -37,7 +33,7 @@ final class Leftovers implements AutoCloseable {
 
   /** Scans for leftover containers now and every hour. */
   void begin() {
-    var _ = thread.scheduleWithFixedDelay(this::look, 0, ROUND_MS, TimeUnit.MILLISECONDS);
+    var _ = thread.scheduleWithFixedDelay(this::scan, 0, ROUND_MS, TimeUnit.MILLISECONDS);
   }
 
   /** Removes a container asynchronously, once the daemon is available. */
@@ -56,7 +52,7 @@ final class Leftovers implements AutoCloseable {
     }
   }
 
-  private void look() {
+  private void scan() {
     try {
       for (Listed each : docker.list(ContainerConfig.CLUSTER_LABEL, owner.cluster())) {
         boolean own = each.worker().equals(owner.worker());

@@ -21,11 +21,7 @@ final class LogReader {
 
   private LogReader() {}
 
-  /**
-   * Copies the log until the container ends.
-   *
-   * @param grown receives the output's length whenever no more data is available
-   */
+  /** Copies the whole log. {@code grown} gets the output's length whenever the data pauses. */
   static void copy(InputStream log, LogSink to, LongConsumer grown)
       throws IOException, InterruptedException {
     byte[] header = new byte[HEADER_BYTES];
@@ -38,9 +34,9 @@ final class LogReader {
       }
       int left = ByteBuffer.wrap(header).getInt(4);
       if (header[0] != STDOUT && header[0] != STDERR) {
-        String said =
+        String error =
             new String(log.readNBytes(Math.clamp(left, 0, 1_000)), StandardCharsets.UTF_8);
-        throw new IOException("the container's log cannot be read: " + said);
+        throw new IOException("the container's log cannot be read: " + error);
       }
       StreamKind stream = header[0] == STDOUT ? StreamKind.STDOUT : StreamKind.STDERR;
       while (left > 0) {

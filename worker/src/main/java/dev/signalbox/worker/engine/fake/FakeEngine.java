@@ -18,11 +18,11 @@ import java.util.Set;
 
 /** Runs {@link FakeScript}s on a {@link FakeProcesses}, whose owner advances the time. */
 public final class FakeEngine implements Engine {
-  private final FakeProcesses place;
+  private final FakeProcesses processes;
 
-  public FakeEngine(FakeProcesses place, AttemptListener listener) {
-    this.place = place;
-    place.listen(listener);
+  public FakeEngine(FakeProcesses processes, AttemptListener listener) {
+    this.processes = processes;
+    processes.listen(listener);
   }
 
   /** Appends an output record to a real file, for use with the real output readers. */
@@ -42,37 +42,37 @@ public final class FakeEngine implements Engine {
       throw new IllegalArgumentException("no fake: " + order.task().action().kind());
     }
     try {
-      place.start(order.key(), order.output(), FakeScript.parse(fake.script()).steps());
+      processes.start(order.key(), order.output(), FakeScript.parse(fake.script()).steps());
     } catch (FakeScriptException e) {
-      place.reject(order.key(), order.output(), String.valueOf(e.getMessage()));
+      processes.reject(order.key(), order.output(), String.valueOf(e.getMessage()));
     }
   }
 
   @Override
   public Set<AttemptKey> recover(Set<AttemptKey> expected) {
-    place.retain(expected);
-    Set<AttemptKey> unheard = new LinkedHashSet<>();
+    processes.retain(expected);
+    Set<AttemptKey> unknown = new LinkedHashSet<>();
     for (AttemptKey key : expected) {
-      if (!place.recover(key)) {
-        unheard.add(key);
+      if (!processes.recover(key)) {
+        unknown.add(key);
       }
     }
-    return unheard;
+    return unknown;
   }
 
   @Override
   public void stop(AttemptKey key, StopReason reason, long graceMs) {
-    place.stop(key, reason.state(), graceMs);
+    processes.stop(key, reason.state(), graceMs);
   }
 
   @Override
   public void forget(AttemptKey key) {
-    place.forget(key);
+    processes.forget(key);
   }
 
   /** Detaches the listener. The fake processes keep running. */
   @Override
   public void close() {
-    place.listen(null);
+    processes.listen(null);
   }
 }

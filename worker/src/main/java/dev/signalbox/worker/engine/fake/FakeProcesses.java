@@ -58,11 +58,7 @@ public final class FakeProcesses {
   private @Nullable AttemptListener listener;
   private long nowMs;
 
-  /**
-   * Creates an instance without attempts.
-   *
-   * @param nowMs wall time in epoch milliseconds
-   */
+  /** {@code nowMs} is wall time in epoch milliseconds. */
   public FakeProcesses(Frames frames, long nowMs) {
     this.frames = frames;
     this.nowMs = nowMs;
@@ -77,9 +73,7 @@ public final class FakeProcesses {
         .min();
   }
 
-  /**
-   * Runs the steps that are due up to {@code untilMs}, in time order. Ignores a time in the past.
-   */
+  /** Runs the steps due up to {@code untilMs}, in time order. Ignores a time in the past. */
   public synchronized void advance(long untilMs) {
     OptionalLong due = nextDueMs();
     while (due.isPresent() && due.getAsLong() <= untilMs) {
@@ -103,7 +97,6 @@ public final class FakeProcesses {
     }
   }
 
-  /** Whether the attempt exists and has not ended. */
   public synchronized boolean lives(AttemptKey key) {
     Attempt attempt = attempts.get(key);
     return attempt != null && attempt.outcome == null;
@@ -169,8 +162,7 @@ public final class FakeProcesses {
 
   private static long dueMs(Attempt attempt) {
     if (attempt.stopState != null) {
-      // A stopped attempt ends at once, unless it ignores stops. Then it runs until it is killed or
-      // done.
+      // An attempt that ignores stops runs until it is killed or done.
       return attempt.stubborn ? Math.min(attempt.dueMs, attempt.killMs) : 0;
     }
     return attempt.dueMs;

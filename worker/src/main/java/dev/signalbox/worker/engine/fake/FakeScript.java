@@ -25,25 +25,20 @@ public record FakeScript(List<Step> steps) {
   public sealed interface Step {
     record Write(boolean stderr, String text) implements Step {}
 
-    /** Writes {@code count} bytes to stdout. */
     record Bytes(int count) implements Step {}
 
     record Wait(long ms) implements Step {}
 
-    /** Ignores SIGTERM from now on. */
     record Stubborn() implements Step {}
 
     record Exit(int code) implements Step {}
 
     record Signal(int number) implements Step {}
 
-    /** Ends with a message. */
     record Fail(String message) implements Step {}
 
-    /** Ends as LOST, with an unknown outcome. */
     record Lost() implements Step {}
 
-    /** Does not end by itself. */
     record Hang() implements Step {}
   }
 
@@ -64,11 +59,6 @@ public record FakeScript(List<Step> steps) {
     steps = List.copyOf(steps);
   }
 
-  /**
-   * Parses a script.
-   *
-   * @throws FakeScriptException for the first invalid line
-   */
   public static FakeScript parse(String text) throws FakeScriptException {
     List<Step> steps = new ArrayList<>();
     List<String> lines = text.lines().toList();

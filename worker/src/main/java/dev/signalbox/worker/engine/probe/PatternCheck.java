@@ -88,10 +88,7 @@ record PatternCheck(Path pattern, String user) implements ProbeCheck {
     }
   }
 
-  /**
-   * Lists the matching files with a shell that runs as {@code user}. Its output is cut at twice
-   * {@code LIST_BYTES_MAX}, which affects only lists that are too long anyway.
-   */
+  /** Cuts the shell's output at twice {@code LIST_BYTES_MAX}: such lists are too long anyway. */
   private List<String> matchesAsUser() throws IOException, FileProblem {
     String glob = pattern.toString().replace("[", "[[]");
     byte[] output = OsUser.resolve(user).requireSwitch().shell(TIMEOUT, LIST, glob).run().output();

@@ -13,14 +13,14 @@ final class Probe {
   private static final Logger LOG = LoggerFactory.getLogger(Probe.class);
 
   private final AttemptKey key;
-  private final ProbeCheck look;
+  private final ProbeCheck check;
   private final ProbeLog log;
   private final AttemptListener listener;
   private boolean ended;
 
-  Probe(AttemptKey key, ProbeCheck look, ProbeLog log, AttemptListener listener) {
+  Probe(AttemptKey key, ProbeCheck check, ProbeLog log, AttemptListener listener) {
     this.key = key;
-    this.look = look;
+    this.check = check;
     this.log = log;
     this.listener = listener;
   }
@@ -36,10 +36,10 @@ final class Probe {
     if (hasEnded()) {
       return false;
     }
-    Seen seen = look.look();
+    Seen seen = check.look();
     synchronized (this) {
       if (!ended) {
-        tell(seen);
+        appendToLog(seen);
         seen.end().ifPresent(this::end);
       }
       return !ended;
@@ -50,7 +50,7 @@ final class Probe {
     return ended;
   }
 
-  private void tell(Seen seen) {
+  private void appendToLog(Seen seen) {
     try {
       if (log.add(seen.text(), seen.end().isPresent())) {
         listener.output(key, log.length());

@@ -38,7 +38,7 @@ public final class ProbeEngine implements Engine {
   private static final Logger LOG = LoggerFactory.getLogger(ProbeEngine.class);
 
   /** The maximum number of concurrent checks. */
-  private static final int LOOKS_MAX = 10;
+  private static final int CHECKS_MAX = 10;
 
   private static final long IDLE_SECONDS = 60;
 
@@ -49,7 +49,7 @@ public final class ProbeEngine implements Engine {
   private final AtomicLong chars = new AtomicLong();
   private final Map<AttemptKey, Integer> charsOfProbes = new ConcurrentHashMap<>();
   private final Map<AttemptKey, Probe> probes = new ConcurrentHashMap<>();
-  private final ScheduledThreadPoolExecutor looks = new Scheduler("look-", LOOKS_MAX);
+  private final ScheduledThreadPoolExecutor scheduler = new Scheduler("look-", CHECKS_MAX);
 
   /** Created lazily, because it loads the machine's whole trust store. */
   private @Nullable HttpClient http;
@@ -58,9 +58,9 @@ public final class ProbeEngine implements Engine {
 
   public ProbeEngine(AttemptListener listener) {
     this.listener = listener;
-    looks.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
-    looks.allowCoreThreadTimeOut(true);
-    looks.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+    scheduler.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
+    scheduler.allowCoreThreadTimeOut(true);
+    scheduler.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
   }
 
   @Override
@@ -80,14 +80,14 @@ public final class ProbeEngine implements Engine {
     }
     try {
       ProbeLog log = new ProbeLog(order.output(), order.logTimes());
-      Probe probe = new Probe(order.key(), lookFor(wait, order.policy()), log, listener);
+      Probe probe = new Probe(order.key(), checkFor(wait, order.policy()), log, listener);
       if (probes.putIfAbsent(order.key(), probe) == null) {
         probe.begin();
         // Other waits, such as approvals, need no polling: the cluster ends them.
         if (wait instanceof Action.Probe target) {
-          looks.execute(() -> round(probe, target.everyMs()));
+          scheduler.execute(() -> poll(probe, target.everyMs()));
         } else if (wait instanceof Action.Until) {
-          looks.execute(() -> round(probe, Probes.EVERY_MS_MIN));
+          scheduler.execute(() -> poll(probe, Probes.EVERY_MS_MIN));
         }
       }
     } catch (IOException e) {
@@ -136,7 +136,7 @@ public final class ProbeEngine implements Engine {
         : ProbeCheck.Seen.there(time + " has passed", Map.of());
   }
 
-  private ProbeCheck lookFor(Action action, NamespacePolicy policy) {
+  private ProbeCheck checkFor(Action action, NamespacePolicy policy) {
     if (!(action instanceof Action.Probe wait)) {
       return () -> checkTime(action instanceof Action.Until(String time) ? time : "");
     }
@@ -160,15 +160,15 @@ public final class ProbeEngine implements Engine {
     }
   }
 
-  private void round(Probe probe, long everyMs) {
+  private void poll(Probe probe, long everyMs) {
     try {
-      if (probe.look() && !looks.isShutdown()) {
-        var _ = looks.schedule(() -> round(probe, everyMs), everyMs, TimeUnit.MILLISECONDS);
+      if (probe.look() && !scheduler.isShutdown()) {
+        var _ = scheduler.schedule(() -> poll(probe, everyMs), everyMs, TimeUnit.MILLISECONDS);
       }
     } catch (InterruptedException e) {
       LOG.debug("event=interrupted");
     } catch (RuntimeException e) {
-      if (!looks.isShutdown()) {
+      if (!scheduler.isShutdown()) {
         // Omit the exception's message, which may contain a URL with a secret.
         probe.end(
             Outcome.failed(ErrorCode.EXEC_INTERNAL, "internal error: " + e.getClass().getName()));
@@ -213,7 +213,7 @@ public final class ProbeEngine implements Engine {
 
   @Override
   public synchronized void close() {
-    looks.shutdownNow();
+    scheduler.shutdownNow();
     if (http != null) {
       http.shutdownNow();
     }

@@ -53,12 +53,7 @@ final class ProbeLog {
     return length;
   }
 
-  /**
-   * Appends a line unless it repeats the previous one.
-   *
-   * @param end whether this is the last line, which is synced to disk
-   * @return whether the line was added
-   */
+  /** Returns false for a repeated line or a full log. With {@code end}, syncs the new line. */
   boolean add(String text, boolean end) throws IOException {
     if (text.equals(last)) {
       return false;

@@ -71,9 +71,9 @@ public final class AttemptFiles implements AttemptPlace {
 
   /** Writes read-only, executable files into the attempt's private directory. */
   public void write(AttemptKey key, Map<String, byte[]> files) throws IOException {
-    Path made = realDirectory(key);
+    Path root = realDirectory(key);
     for (Map.Entry<String, byte[]> each : files.entrySet()) {
-      Path file = made.resolve(each.getKey());
+      Path file = root.resolve(each.getKey());
       Files.createDirectories(Objects.requireNonNull(file.getParent()), PRIVATE);
       if (!isWritten(file, each.getValue())) {
         Files.deleteIfExists(file);
@@ -119,19 +119,18 @@ public final class AttemptFiles implements AttemptPlace {
   }
 
   public Path makeDirectory(AttemptKey key) throws IOException {
-    Path made = path(key);
+    Path root = path(key);
     try {
-      Files.createDirectory(made, PRIVATE);
+      Files.createDirectory(root, PRIVATE);
     } catch (FileAlreadyExistsException e) {
-      LOG.debug("directory={} state=exists", made);
+      LOG.debug("directory={} state=exists", root);
     }
-    return made;
+    return root;
   }
 
   public void remove(AttemptKey key) {
-    // Follow links in this check, because NOFOLLOW_LINKS makes the JDK throw internally for a
-    // missing file, which is the usual case. A dangling link is therefore left for retain() to
-    // remove.
+    // NOFOLLOW_LINKS would make the JDK throw internally for a missing file, the usual case. So a
+    // dangling link is left for retain() to remove.
     if (Files.exists(path(key))) {
       remove(path(key));
     }

@@ -17,7 +17,6 @@ public interface AttemptPlace {
     return Optional.empty();
   }
 
-  /** The file location for an attempt that runs as another OS user. */
   record OfUser(UserDirectory directory) implements AttemptPlace {
     @Override
     public Path write(AttemptKey key, byte[] bytes) throws IOException {

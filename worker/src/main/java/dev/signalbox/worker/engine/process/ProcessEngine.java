@@ -15,10 +15,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/**
- * Runs commands and scripts on this machine. A script becomes a file: its text is never part of a
- * command line.
- */
+/** Runs local commands and scripts. A script becomes a file, never part of a command line. */
 public final class ProcessEngine extends SupervisedEngine {
   private final List<String> syncProgram;
   private final List<String> taskProgram;
@@ -46,7 +43,7 @@ public final class ProcessEngine extends SupervisedEngine {
   }
 
   @Override
-  protected Launch launch(AttemptOrder order, AttemptPlace made, String workdir)
+  protected Launch launch(AttemptOrder order, AttemptPlace place, String workdir)
       throws IOException {
     ResourceLimits limits = order.task().limits();
     return switch (order.task().action()) {
@@ -59,7 +56,7 @@ public final class ProcessEngine extends SupervisedEngine {
       case Action.Command command -> Launch.once(command.argv(), limits);
       case Action.Script script -> {
         byte[] text = script.text().getBytes(StandardCharsets.UTF_8);
-        String file = made.write(order.key(), text).toString();
+        String file = place.write(order.key(), text).toString();
         yield Launch.once(
             script.text().startsWith("#!") ? List.of(file) : List.of("/bin/sh", file), limits);
       }

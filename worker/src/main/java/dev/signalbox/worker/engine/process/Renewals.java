@@ -38,11 +38,7 @@ final class Renewals {
     }
   }
 
-  /**
-   * Sends a new lease deadline.
-   *
-   * @param loseAll stops all attempts, for a supervisor that would let them outlive their lease
-   */
+  /** {@code loseAll} stops all attempts, if the supervisor would let them outlive their lease. */
   synchronized void renew(long newEndNs, Runnable loseAll) {
     if (endNs != null) {
       boolean endless = endNs == Long.MAX_VALUE;
@@ -57,12 +53,7 @@ final class Renewals {
     send(newEndNs);
   }
 
-  /**
-   * Sends a start request unless its lease has expired. The lock keeps a new lease from being sent
-   * in between.
-   *
-   * @return false if the lease has expired
-   */
+  /** False if the lease has expired. The lock keeps a new lease from being sent in between. */
   synchronized boolean sendUnless(BooleanSupplier leaseIsOver, Runnable sendOrder) {
     if (leaseIsOver.getAsBoolean()) {
       return false;

@@ -30,20 +30,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * An engine whose attempts are local processes under the task supervisor. Subclasses build each
- * attempt's command line.
- */
+/** An engine whose attempts are local processes under the task supervisor. */
 public abstract class SupervisedEngine implements Engine {
   private static final Logger LOG = LoggerFactory.getLogger(SupervisedEngine.class);
   private static final long DISK_RETRY_MS = 500;
 
   /**
-   * The engine's settings.
-   *
-   * @param directory the worker's directory
-   * @param baseEnv default variables that a task may override; see {@link #baseEnv}
-   * @param outputBytesMax the limit on an attempt's stored output
+   * The engine's settings. {@code directory} is the worker's, a task may override {@code baseEnv},
+   * and {@code outputBytesMax} applies to each attempt.
    */
   public record Config(Path directory, Map<String, String> baseEnv, long outputBytesMax) {
     public Config {
@@ -64,7 +58,6 @@ public abstract class SupervisedEngine implements Engine {
   /** Attempts that wait for disk space for their files. */
   private final Set<AttemptKey> waiting = ConcurrentHashMap.newKeySet();
 
-  /** The values to mask, for attempts that have secrets. */
   private final Map<AttemptKey, List<String>> secrets = new ConcurrentHashMap<>();
 
   private volatile boolean closed;
@@ -113,20 +106,16 @@ public abstract class SupervisedEngine implements Engine {
       byte[] input,
       ResourceLimits limits,
       boolean serial) {
-    /** Describes a single-use process without input. */
     static Launch once(List<String> argv, ResourceLimits limits) {
       return new Launch(Mode.BYTES, argv, Map.of(), new byte[0], limits, false);
     }
   }
 
   /**
-   * Returns the process to start for an attempt.
-   *
-   * @param made stores files for the process, which are deleted with the attempt
-   * @throws IOException if the launch cannot be prepared; a message with an error code is reported
-   *     unchanged
+   * Returns the process to start for an attempt. Files in {@code place} are deleted with the
+   * attempt. An IOException's message is reported unchanged if it has an error code.
    */
-  protected abstract Launch launch(AttemptOrder order, AttemptPlace made, String workdir)
+  protected abstract Launch launch(AttemptOrder order, AttemptPlace place, String workdir)
       throws IOException;
 
   @Override
@@ -209,7 +198,6 @@ public abstract class SupervisedEngine implements Engine {
     assets.remove(key);
   }
 
-  /** Returns the file to which an attempt writes its task outputs. */
   protected final Path valuesFile(AttemptKey key) {
     return values.path(key);
   }
@@ -293,18 +281,13 @@ public abstract class SupervisedEngine implements Engine {
     supervisors.with(key).start(key, wanted, order.lease(), listener);
   }
 
-  /**
-   * Returns the output path relative to the supervisor's directory, which may be moved meanwhile.
-   */
+  /** The output path relative to the supervisor's directory, which may be moved meanwhile. */
   private Path output(AttemptOrder order) {
     return SupervisorDirectory.own(config.directory())
         .relativize(order.output().toAbsolutePath().normalize());
   }
 
-  /**
-   * Whether the disk or the user's quota is full. The JDK has no exception type for that, and
-   * reports it differently for creating and writing a file.
-   */
+  /** Whether the disk or the user's quota is full. The JDK has no exception type for that. */
   private boolean isFull(IOException e) {
     String text = String.valueOf(e.getMessage());
     if (e instanceof FileProblem) {
@@ -341,10 +324,10 @@ public abstract class SupervisedEngine implements Engine {
   }
 
   private void fail(AttemptOrder order, IOException cause) {
-    String told = String.valueOf(cause.getMessage());
+    String text = String.valueOf(cause.getMessage());
     String message =
-        ErrorCode.isCoded(told)
-            ? told
+        ErrorCode.isCoded(text)
+            ? text
             : ErrorCode.EXEC_FILES_FAILED.message("cannot create the attempt's files: " + cause);
     listener.ended(order.key(), Outcome.failed(message));
   }

@@ -40,7 +40,6 @@ final class SupervisorClient implements AutoCloseable {
   private static final Duration SILENCE = Duration.ofSeconds(60);
   private static final long RECONNECT_MS_MAX = 2_000;
 
-  /** An attempt that an engine has asked for. */
   private static final class Entry {
     final AttemptKey key;
     final AttemptListener listener;
@@ -67,19 +66,17 @@ final class SupervisorClient implements AutoCloseable {
       endReported = false;
       reportedOutputBytes = 0;
       if (last != null) {
-        tell(last);
+        report(last);
       }
     }
 
     /** Ends an attempt that the supervisor does not have. */
     void end(Outcome outcome) {
-      tell(new Status(key, 0, 0, new Ended(outcome, System.currentTimeMillis())));
+      report(new Status(key, 0, 0, new Ended(outcome, System.currentTimeMillis())));
     }
 
-    /**
-     * Reports status changes. The entry's lock keeps one attempt's callbacks serial and in order.
-     */
-    synchronized void tell(Status status) {
+    /** Reports status changes. The lock keeps one attempt's callbacks serial and in order. */
+    synchronized void report(Status status) {
       last = status;
       if (endReported) {
         return;
@@ -133,10 +130,8 @@ final class SupervisorClient implements AutoCloseable {
   private long listing;
 
   /**
-   * Creates a client.
-   *
-   * @param takesNewAttempts if so, a supervisor of an earlier version, or with other privileges, is
-   *     replaced once it is idle
+   * With {@code takesNewAttempts}, a supervisor of an earlier version, or with other privileges, is
+   * replaced once it is idle.
    */
   SupervisorClient(SupervisorStarter starter, boolean takesNewAttempts) {
     this.takesNewAttempts = takesNewAttempts;
@@ -149,7 +144,6 @@ final class SupervisorClient implements AutoCloseable {
     replacesInherited = true;
   }
 
-  /** Connects, or starts a supervisor, in the background. */
   void begin() {
     thread.start();
   }
@@ -159,14 +153,10 @@ final class SupervisorClient implements AutoCloseable {
     engines++;
   }
 
-  /**
-   * Reattaches to the expected attempts.
-   *
-   * @return the attempts that the supervisor has no record of
-   */
+  /** Reattaches to the expected attempts. Returns those that the supervisor has no record of. */
   Set<AttemptKey> recover(Set<AttemptKey> expected, AttemptListener listener) {
     awaitListing();
-    Set<AttemptKey> unheard = new HashSet<>();
+    Set<AttemptKey> unknown = new HashSet<>();
     synchronized (this) {
       for (AttemptKey key : expected) {
         Status status = unclaimed.remove(key);
@@ -177,9 +167,9 @@ final class SupervisorClient implements AutoCloseable {
           Entry entry = new Entry(key, listener);
           entry.seenInListing = listing;
           entries.put(key, entry);
-          entry.tell(status);
+          entry.report(status);
         } else {
-          unheard.add(key);
+          unknown.add(key);
         }
       }
       recovered++;
@@ -189,7 +179,7 @@ final class SupervisorClient implements AutoCloseable {
         replaceIfIdle();
       }
     }
-    return unheard;
+    return unknown;
   }
 
   /** Fails if a supervisor left by an earlier process lacks the privileges to become this user. */
@@ -234,11 +224,7 @@ final class SupervisorClient implements AutoCloseable {
     }
   }
 
-  /**
-   * Stops an attempt.
-   *
-   * @param listener receives the result if the attempt has no listener yet
-   */
+  /** {@code listener} receives the result if the attempt has no listener yet. */
   void stop(Message.Stop stop, AttemptListener listener) {
     synchronized (this) {
       Entry entry = entries.computeIfAbsent(stop.key(), key -> new Entry(key, listener));
@@ -275,12 +261,11 @@ final class SupervisorClient implements AutoCloseable {
   }
 
   /** Registers a request, such as a container's removal, to send when the lease expires. */
-  void atLeaseEnd(Message.AtLeaseEnd word) {
-    leaseEndRequests.put(word.key(), word);
-    send(word);
+  void atLeaseEnd(Message.AtLeaseEnd request) {
+    leaseEndRequests.put(request.key(), request);
+    send(request);
   }
 
-  /** Discards the attempt here and in the supervisor. */
   void forget(AttemptKey key) {
     leaseEndRequests.remove(key);
     synchronized (this) {
@@ -301,7 +286,7 @@ final class SupervisorClient implements AutoCloseable {
       replacing = true;
       inherited.destroyForcibly();
       inherited = null;
-      hangUp();
+      disconnect();
     }
   }
 
@@ -310,7 +295,7 @@ final class SupervisorClient implements AutoCloseable {
   public void close() {
     closed = true;
     thread.interrupt();
-    hangUp();
+    disconnect();
   }
 
   /** Waits indefinitely for the supervisor's list of attempts, which recovery cannot do without. */
@@ -333,10 +318,10 @@ final class SupervisorClient implements AutoCloseable {
     send(link, message);
   }
 
-  private static void send(@Nullable SupervisorConnection now, Message message) {
-    if (now != null) {
+  private static void send(@Nullable SupervisorConnection connection, Message message) {
+    if (connection != null) {
       try {
-        now.send(message);
+        connection.send(message);
       } catch (IOException e) {
         LOG.debug("keeper=unreachable cause={}", e.toString());
       }
@@ -350,12 +335,12 @@ final class SupervisorClient implements AutoCloseable {
       try {
         Thread.sleep(waitMs);
         waitMs = backoff.nextMs();
-        try (SupervisorConnection now = starter.connect()) {
-          greet(now);
+        try (SupervisorConnection connection = starter.connect()) {
+          greet(connection);
           backoff.reset();
           waitMs = 0;
           while (!closed) {
-            handle(now.receive());
+            handle(connection.receive());
           }
         }
       } catch (IOException e) {
@@ -371,18 +356,18 @@ final class SupervisorClient implements AutoCloseable {
         Thread.currentThread().interrupt();
         return;
       } finally {
-        hangUp();
+        disconnect();
       }
     }
   }
 
-  private void hangUp() {
-    SupervisorConnection now = link;
+  private void disconnect() {
+    SupervisorConnection connection = link;
     link = null;
     pid = 0;
-    if (now != null) {
+    if (connection != null) {
       try {
-        now.close();
+        connection.close();
       } catch (IOException e) {
         LOG.debug("keeper=close cause={}", e.toString());
       }
@@ -397,8 +382,7 @@ final class SupervisorClient implements AutoCloseable {
     link = to;
     boolean outdated = takesNewAttempts && welcome.version() < Message.VERSION;
     synchronized (this) {
-      // The ListAll request below makes the supervisor list its attempts. Number this listing, so
-      // that listed() can find the attempts missing from it and resend their start requests.
+      // Number the listing requested below, so that listed() can find the attempts that it lacks.
       listing++;
       replacing = false;
       inherited =
@@ -412,8 +396,8 @@ final class SupervisorClient implements AutoCloseable {
               .orElse(null);
     }
     pid = welcome.pid();
-    for (Message.AtLeaseEnd word : leaseEndRequests.values()) {
-      to.send(word);
+    for (Message.AtLeaseEnd request : leaseEndRequests.values()) {
+      to.send(request);
     }
     to.send(new Message.ListAll());
     LOG.info("keeper=connected pid={} version={}", welcome.pid(), welcome.version());
@@ -445,7 +429,7 @@ final class SupervisorClient implements AutoCloseable {
       entry.order = null;
       entry.seenInListing = listing;
     }
-    entry.tell(status);
+    entry.report(status);
   }
 
   /** Stops and discards an attempt that is not assigned to this worker. */

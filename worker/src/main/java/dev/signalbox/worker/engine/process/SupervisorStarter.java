@@ -23,9 +23,7 @@ import org.jspecify.annotations.Nullable;
 record SupervisorStarter(Path directory, List<String> command) {
   private static final long START_MS_MAX = 20_000;
 
-  /**
-   * The JDK's length limit for the path of a Unix socket, which is one byte below that of Linux.
-   */
+  /** The JDK's limit for the path of a Unix socket, which is one byte below that of Linux. */
   private static final int SOCKET_PATH_BYTES_MAX = 106;
 
   /** The only environment variables that a supervisor inherits, to keep server secrets from it. */
@@ -54,13 +52,10 @@ record SupervisorStarter(Path directory, List<String> command) {
     return directory.resolve("keeper.log");
   }
 
-  /**
-   * Returns the supervisor with this pid, if another process started it and it is {@code wanted}.
-   */
+  /** The supervisor with this pid, if another process started it and it is {@code wanted}. */
   Optional<ProcessHandle> inherited(long pid, Predicate<ProcessHandle> wanted) {
     try {
-      // Check the command line to confirm that the pid is the supervisor's. If the supervisor runs
-      // in another PID namespace, the pid that it reported means an unrelated process here.
+      // If the supervisor runs in another PID namespace, its pid means an unrelated process here.
       String arguments =
           Files.readString(Path.of("/proc/" + pid + "/cmdline"), StandardCharsets.ISO_8859_1);
       boolean isSupervisor = arguments.contains("/" + directory.getFileName() + "\0");

@@ -41,13 +41,7 @@ public final class Supervisors implements AutoCloseable {
     }
   }
 
-  /**
-   * Discovers a worker's supervisors.
-   *
-   * @param worker the worker's directory, accessible only to its owner
-   * @param command starts a supervisor when the supervisor's directory is added as the last
-   *     argument
-   */
+  /** Finds the supervisors in a worker's directory. For the command, see SupervisorStarter. */
   public static Supervisors of(Path worker, List<String> command) {
     try {
       return new Supervisors(worker.toAbsolutePath().normalize(), command);
@@ -73,7 +67,7 @@ public final class Supervisors implements AutoCloseable {
     return this;
   }
 
-  /** Registers an engine. All engines must register before any of them recovers. */
+  /** All engines must register before any of them recovers. */
   void register() {
     own.register();
     others.forEach(SupervisorClient::register);
@@ -86,13 +80,13 @@ public final class Supervisors implements AutoCloseable {
     } catch (IOException e) {
       LOG.warn("event=incarnation-not-recorded cause=\"{}\"", e.toString());
     }
-    Set<AttemptKey> unheard = expected;
+    Set<AttemptKey> unknown = expected;
     for (SupervisorClient other : others) {
-      unheard = other.recover(unheard, listener);
+      unknown = other.recover(unknown, listener);
       leaveIfDone(other);
     }
     Set<AttemptKey> never = new HashSet<>();
-    for (AttemptKey key : own.recover(unheard, listener)) {
+    for (AttemptKey key : own.recover(unknown, listener)) {
       if (incarnation.mayHaveHad(key)) {
         Outcome lost = Outcome.lost(SupervisorDirectory.OTHER_INCARNATION);
         listener.ended(key, lost);
@@ -108,7 +102,6 @@ public final class Supervisors implements AutoCloseable {
     return own.pid();
   }
 
-  /** Fails if a supervisor left by an earlier process lacks the privileges to become this user. */
   public void requireSwitch(OsUser user) throws IOException {
     own.requireSwitch(user);
   }
@@ -133,7 +126,6 @@ public final class Supervisors implements AutoCloseable {
     return others.stream().filter(other -> other.has(key)).findFirst().orElse(own);
   }
 
-  /** Extends the worker's lease. The supervisors kill all attempts when it expires. */
   public void renew(long endNs) {
     own.renew(endNs);
     others.forEach(other -> other.renew(endNs));
@@ -143,11 +135,10 @@ public final class Supervisors implements AutoCloseable {
    * Registers a request that the supervisor sends if the lease expires before the attempt is
    * forgotten, even if this process has died.
    */
-  public void atLeaseEnd(Message.AtLeaseEnd word) {
-    own.atLeaseEnd(word);
+  public void atLeaseEnd(Message.AtLeaseEnd request) {
+    own.atLeaseEnd(request);
   }
 
-  /** Discards the attempt in its supervisor. */
   public void forget(AttemptKey key) {
     SupervisorClient supervisor = with(key);
     supervisor.forget(key);

@@ -46,8 +46,8 @@ public record ValuesReader(
 
   @Override
   public void ended(AttemptKey key, Outcome outcome, long outputBytes, long endedMs) {
-    Outcome told = orFailure(outcome, withValues(outcome, files.apply(key), secrets.apply(key)));
-    listener.ended(key, told, outputBytes, endedMs);
+    Outcome result = orFailure(outcome, withValues(outcome, files.apply(key), secrets.apply(key)));
+    listener.ended(key, result, outputBytes, endedMs);
   }
 
   /** Unreadable outputs fail a successful attempt. A failed attempt keeps its original error. */
@@ -72,9 +72,8 @@ public record ValuesReader(
   }
 
   /**
-   * Adds the task outputs in {@code file} to the outcome. Callers may truncate the file's content
-   * only beyond {@link Outcome#VALUES_BYTES_MAX} bytes, so that an oversized file is still
-   * rejected.
+   * Adds the task outputs in {@code file}. Callers may truncate it only beyond {@link
+   * Outcome#VALUES_BYTES_MAX} bytes, so that an oversized file is still rejected.
    */
   public static Outcome withValues(Outcome outcome, byte[] file, List<String> secrets) {
     try {
@@ -135,8 +134,7 @@ public record ValuesReader(
       } else if (json || values.containsKey(name)) {
         values = new TreeMap<>(Values.of(values).with(name, value).encoded());
       } else {
-        // Set only the text. A SQL task may have written this output's type as a separate entry on
-        // an earlier line, and that entry must stay.
+        // Set only the text: a SQL task may have written this output's type on an earlier line.
         values.put(name, text);
       }
     }
@@ -151,7 +149,6 @@ public record ValuesReader(
             .anyMatch(field -> isIn(TypedValue.ofJson(field), secret));
   }
 
-  /** Returns the outcome for an attempt whose task outputs are invalid. */
   public static Outcome rejected(String why) {
     return Outcome.failed(ErrorCode.TASK_OUTPUTS_INVALID, "cannot read the task's outputs: " + why);
   }

@@ -84,9 +84,7 @@ public final class WarmUpEngine implements Engine {
     return expected;
   }
 
-  /**
-   * Does nothing, because the warm-up programs ({@code true} and {@code echo}) exit immediately.
-   */
+  /** Does nothing, because {@code true} and {@code echo} exit immediately. */
   @Override
   public void stop(AttemptKey key, StopReason reason, long graceMs) {}
 

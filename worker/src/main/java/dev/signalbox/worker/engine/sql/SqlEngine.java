@@ -43,10 +43,7 @@ public final class SqlEngine extends SupervisedEngine {
       Set.of(Datasource.DEFAULT, "duckdb", "sqlite", "postgresql", "postgres", "mysql", "mariadb");
   private static final long HEAP_MIB = 1024;
 
-  /**
-   * The heap bytes to allow for each byte of a SQL program file. The SQL process holds about three
-   * copies of the text, at up to two bytes per character.
-   */
+  /** The SQL process holds about three copies of a program, at up to two bytes per character. */
   private static final int HEAP_PER_FILE_BYTE = 12;
 
   /**
@@ -112,7 +109,7 @@ public final class SqlEngine extends SupervisedEngine {
   }
 
   @Override
-  protected Launch launch(AttemptOrder order, AttemptPlace made, String workdir)
+  protected Launch launch(AttemptOrder order, AttemptPlace place, String workdir)
       throws IOException {
     if (!(order.task().action() instanceof Action.Database database)) {
       throw new IllegalArgumentException("not a SQL task: " + order.task().action().kind());
@@ -124,12 +121,11 @@ public final class SqlEngine extends SupervisedEngine {
     String asset = order.task().files().sqlFile();
     String programFile =
         asset.isEmpty() ? "" : order.params().get(AttemptOrder.ASSETS) + "/" + asset;
-    Optional<UserDirectory> ofUser = made.userDirectory();
+    Optional<UserDirectory> ofUser = place.userDirectory();
     boolean serial =
         ofUser.isEmpty()
             && !needsOwnProcess(order.task())
-            // Statement retries and program files need a new process, because a pooled one may be
-            // from before an upgrade and lack these features.
+            // A pooled process may be from before an upgrade, and lack these features.
             && !sql.retryStatement()
             && programFile.isEmpty()
             && !order.task().input();
@@ -137,11 +133,11 @@ public final class SqlEngine extends SupervisedEngine {
         new SqlOrder(
             sql,
             order.params(),
-            database(order, made).toString(),
+            database(order, place).toString(),
             ofUser.map(UserDirectory::valuesFile).orElse(valuesFile(order.key())).toString(),
             retry,
             programFile);
-    String file = made.write(order.key(), wanted.toBytes()).toString();
+    String file = place.write(order.key(), wanted.toBytes()).toString();
     byte[] handover =
         new SqlHandover(file, workdir, connection, !serial, order.task().input()).toBytes();
     if (handover.length > Order.INPUT_BYTES_MAX) {
@@ -150,7 +146,7 @@ public final class SqlEngine extends SupervisedEngine {
     }
     Map<String, String> env =
         child.env(order.task(), outputBytesMax, new File(programFile).length());
-    addVariables(env, order, made, connection);
+    addVariables(env, order, place, connection);
 
     return new Launch(
         Mode.FRAMES,
@@ -178,7 +174,7 @@ public final class SqlEngine extends SupervisedEngine {
   private static void addVariables(
       Map<String, String> env,
       AttemptOrder order,
-      AttemptPlace made,
+      AttemptPlace place,
       Map<String, String> connection)
       throws IOException {
     if (connection.containsKey(CopyOrder.SETTING)) {
@@ -186,12 +182,11 @@ public final class SqlEngine extends SupervisedEngine {
       env.put("SIGNALBOX_SQL_COPIES", "true");
     }
     if (!order.policy().namespace().isEmpty()) {
-      // The supervisor reuses a SQL process only for tasks with an identical environment, so this
-      // variable prevents two namespaces from sharing a process.
+      // Only an identical environment lets tasks share a process, so this separates namespaces.
       env.put("SIGNALBOX_SQL_NAMESPACE", order.policy().namespace());
     }
-    if (made.userDirectory().isPresent()) {
-      copyDrivers(made.userDirectory().get(), connection, env);
+    if (place.userDirectory().isPresent()) {
+      copyDrivers(place.userDirectory().get(), connection, env);
     }
   }
 
@@ -203,14 +198,13 @@ public final class SqlEngine extends SupervisedEngine {
   }
 
   /** Returns the default database. A namespace with its own OS user cannot open the server's. */
-  private Path database(AttemptOrder order, AttemptPlace made) throws IOException {
-    if (made.userDirectory().isEmpty()) {
+  private Path database(AttemptOrder order, AttemptPlace place) throws IOException {
+    if (place.userDirectory().isEmpty()) {
       return child.defaultDatabase();
     }
-    UserDirectory directory = made.userDirectory().get();
+    UserDirectory directory = place.userDirectory().get();
     if (!Datasource.usesDefault(order.task())) {
-      // The task does not open the default database, but in-memory databases spill to its
-      // directory. Return a path in the attempt's directory, which the task's OS user can write.
+      // In-memory databases spill next to this path, so the task's OS user must be able to write.
       return directory.path().resolve("default.duckdb");
     }
     if (directory.user().home().isEmpty()) {

@@ -38,7 +38,6 @@ import org.jspecify.annotations.Nullable;
  * other engine reports the end again, and the workspace is still on the disk.
  */
 public final class StagingEngine implements Engine {
-  /** Wraps the engines of one worker. */
   public record Factory(Path directory, BlobPort blobs) {
     /** Wraps an engine. {@code kind} is the prefix of its workspace directory's name. */
     public Function<AttemptListener, Engine> around(
@@ -87,8 +86,7 @@ public final class StagingEngine implements Engine {
     if (!transfer.isNone()) {
       engine.attach(key, attempts.computeIfAbsent(key, _ -> new Attempt(key, transfer)).workspace);
     } else if (transfer.restricted() || users.find(key).isPresent()) {
-      // There are no files to transfer, but applying the namespace's policy may block. Track the
-      // attempt anyway, so that it is prepared on a background thread.
+      // No files move, but applying the namespace's policy may block, and so needs a thread.
       attempts.computeIfAbsent(key, _ -> new Attempt(key, transfer));
     }
   }
@@ -237,8 +235,7 @@ public final class StagingEngine implements Engine {
       try {
         startStaged(stageWhenThereIsRoom(order));
       } catch (IOException | RuntimeException | StackOverflowError e) {
-        // Fail only this attempt, even on unchecked errors: a task's files or path patterns must
-        // not be able to crash the worker.
+        // A task's files or path patterns must not be able to crash the worker.
         IOException cause = e instanceof IOException io ? io : new IOException(e);
         endStaging(Outcome.failed(FileProblem.describe("prepare the task's files", cause)));
       } catch (InterruptedException e) {
@@ -257,8 +254,7 @@ public final class StagingEngine implements Engine {
       if (workspace.isInContainer()) {
         return workspace.stage(ContainerPolicy.apply(order));
       }
-      // Remove any directory left by an interrupted start of this attempt, because it may belong to
-      // a different OS user than the policy now names.
+      // A directory left by an interrupted start may belong to a different OS user.
       users.remove(key);
       if (policy.runsAsServer()) {
         placeIn(Optional.empty());
@@ -274,8 +270,7 @@ public final class StagingEngine implements Engine {
 
     private synchronized void startStaged(AttemptOrder order) {
       if (order.lease().isOver()) {
-        // Do not start the task: since the lease expired, the leader may have given it to another
-        // worker.
+        // The leader may have given the task to another worker.
         endStaging(
             Outcome.lost("the worker's lease expired while it was fetching the task's files"));
       } else if (phase == Phase.STAGING && wanted) {
@@ -308,9 +303,8 @@ public final class StagingEngine implements Engine {
     }
 
     /**
-     * Handles the wrapped engine's report of the attempt's end. Making this synchronized could
-     * deadlock: the engine may call it with its own lock held, while {@code startStaged} holds this
-     * object's lock and calls the engine.
+     * Making this synchronized could deadlock: the wrapped engine may call it with its own lock
+     * held, while {@code startStaged} holds this object's lock and calls the engine.
      */
     void ended(Outcome outcome, long outputBytes, long endedMs) {
       // Container engines collect artifacts themselves, before they remove the container.

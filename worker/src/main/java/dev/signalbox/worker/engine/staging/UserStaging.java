@@ -19,7 +19,6 @@ record UserStaging(Workspace workspace, UserDirectory directory) {
     }
   }
 
-  /** Adds the task's outputs and artifacts to its outcome. */
   Outcome collect(Outcome ended, List<String> secrets) throws InterruptedException {
     Outcome outcome = ValuesReader.orFailure(ended, withValues(ended, secrets));
     try {

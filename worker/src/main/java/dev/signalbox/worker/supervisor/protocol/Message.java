@@ -30,9 +30,7 @@ public sealed interface Message {
    */
   int VERSION = 6;
 
-  /**
-   * The version without {@link TaggedFields}, which accepts only its own number in the handshake.
-   */
+  /** The version without {@link TaggedFields}. Its handshake accepts only its own number. */
   int VERSION_FIRST = 2;
 
   /** The tag of {@link Order#open} in {@link Start}. */
@@ -65,7 +63,6 @@ public sealed interface Message {
   /** The maximum message size, enough for a start with all its arguments and variables. */
   int BYTES_MAX = 8 * 1024 * 1024;
 
-  /** The client's handshake, with its protocol version. */
   record Hello(int version) implements Message {}
 
   /** The supervisor's response to {@link Hello}, with its protocol version and process id. */
@@ -100,13 +97,11 @@ public sealed interface Message {
    */
   record AtLeaseEnd(AttemptKey key, String address, byte[] request) implements Message {}
 
-  /** Asks the supervisor to discard its record of the attempt. */
   record Forget(AttemptKey key) implements Message {}
 
   /** Asks for the status of every attempt, then {@link Listed}. */
   record ListAll() implements Message {}
 
-  /** Marks the end of the response to {@link ListAll}. */
   record Listed() implements Message {}
 
   /** The supervisor knows nothing of this attempt. */
@@ -205,8 +200,7 @@ public sealed interface Message {
         writeVersion(hello.version(), out);
       }
       case Welcome welcome -> {
-        // The "false" fills an obsolete field, once a reboot flag, that must stay in the wire
-        // format.
+        // The "false" fills an obsolete field that must stay in the wire format.
         out.u8(2).varint(VERSION_FIRST).varint(welcome.pid()).bool(false);
         writeVersion(welcome.version(), out);
       }
@@ -238,19 +232,14 @@ public sealed interface Message {
               .varint(taken.taken().offset())
               .bool(taken.taken().closed());
       case Renew renew -> writeRenew(renew, out.u8(12));
-      case AtLeaseEnd word ->
-          writeKey(word.key(), out.u8(13)).string(word.address()).bytes(word.request());
+      case AtLeaseEnd atEnd ->
+          writeKey(atEnd.key(), out.u8(13)).string(atEnd.address()).bytes(atEnd.request());
       case Newer newer -> out.u8(newer.kind());
     }
     out.putI32(start, out.size() - start - 4);
   }
 
-  /**
-   * Reads a message.
-   *
-   * @param in exactly one message, without its length prefix
-   * @throws MalformedException if the message is invalid
-   */
+  /** Reads exactly one message, without its length prefix, or throws MalformedException. */
   static Message read(ByteReader in) {
     int kind = in.u8();
     return switch (kind) {
