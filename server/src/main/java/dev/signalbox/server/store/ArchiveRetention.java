@@ -78,10 +78,7 @@ final class ArchiveRetention {
     reportRejection();
   }
 
-  /**
-   * Deletes the candidates that no server uses, and the superseded versions of blobs. Throws before
-   * deleting anything if a server cannot determine which objects it uses.
-   */
+  /** Throws before deleting anything if a server cannot determine which objects it uses. */
   private void delete(List<String> candidates, List<String> superseded) throws IOException {
     List<String> unused = candidates.isEmpty() ? candidates : own.unused(candidates);
     if (!unused.isEmpty() || !superseded.isEmpty()) {

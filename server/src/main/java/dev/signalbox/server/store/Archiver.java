@@ -60,7 +60,6 @@ public final class Archiver {
   private long blobsExpiredMs;
   private String proposedId = "";
 
-  /** The stores whose files move to the bucket. */
   record Sources(OutputMover outputs, BlobUpkeep blobs) {}
 
   Archiver(
@@ -80,10 +79,7 @@ public final class Archiver {
     retries = new ArchiveRetries(roundMs, System::nanoTime);
   }
 
-  /**
-   * Records that runs that ended before the time are deleted. Not called after a clock jump, until
-   * the clock is trusted again.
-   */
+  /** Runs that ended before the time are deleted. Not called while the clock is distrusted. */
   void expired(long beforeMs) {
     expiredBeforeMs = beforeMs;
   }
@@ -125,8 +121,7 @@ public final class Archiver {
     }
     problem = now;
     outage = nowOutage;
-    // Alert only once the failure has lasted for the cluster's lease duration, the same delay as
-    // for the alert about an unresponsive server.
+    // Alert after the same delay as for an unresponsive server.
     boolean lasting = System.nanoTime() - failingSinceNs >= config.cluster().lease().toNanos();
     if ((now.isEmpty() || lasting) && replica.level().has(Feature.OBJECT_STORAGE)) {
       alert.report(!now.isEmpty(), now);
@@ -166,8 +161,7 @@ public final class Archiver {
       proposedId = UUID.randomUUID().toString();
     }
     new OwnDirectory(objects.bucket(), proposedId).create();
-    // Record the bucket directory in the replicated state. Ignore the result: the command is
-    // rejected if an earlier leader already recorded a directory, which is then used.
+    // Rejected if an earlier leader already recorded a directory, which is then used.
     var command = new ChangeSettings(List.of(), List.of(new ArchiveOwner(proposedId, false)));
     var _ = replica.commands().propose(command).toCompletableFuture().join();
   }
@@ -191,10 +185,7 @@ public final class Archiver {
         () -> uploadedBytes.add(move.action().run(to)));
   }
 
-  /**
-   * Deletes expired objects from the bucket. The retry delay is at most the normal interval between
-   * passes, so that one object that cannot be deleted does not delay the others.
-   */
+  /** Retries at least once per interval, so that an undeletable object delays no others. */
   private void expire(OwnDirectory directory) throws IOException {
     long beforeMs = expiredBeforeMs;
     long blobsEveryMs = config.retention().toMillis() / 8;

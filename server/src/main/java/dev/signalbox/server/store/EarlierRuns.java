@@ -58,11 +58,7 @@ public final class EarlierRuns {
     this.archive = archive;
   }
 
-  /**
-   * Fetches what is missing, which may take long; mostly there is nothing to do.
-   *
-   * @return milliseconds until the next call
-   */
+  /** Fetches what is missing, which may take long. Returns milliseconds until the next call. */
   public long fetch() throws IOException {
     int gaps = archive.gaps();
     if (replica.history().isComplete() || !replica.barrier().await()) {

@@ -13,10 +13,7 @@ final class NoteExpiry {
 
   private NoteExpiry() {}
 
-  /**
-   * Returns commands that delete the notes of expired runs. If a run is missing but too recent to
-   * have expired, the history is damaged, and the run's notes are kept.
-   */
+  /** A missing run that is too recent to have expired means damage, so its notes stay. */
   static List<Command> deletions(RunNotes notes, RunHistory history, long expiredBeforeMs) {
     if (!history.isComplete()) {
       return List.of();
@@ -29,9 +26,7 @@ final class NoteExpiry {
         .toList();
   }
 
-  /**
-   * Whether the run still exists. Checks the id list first, which avoids decoding the whole run.
-   */
+  /** Checks the id list first, which avoids decoding the whole run. */
   private static boolean exists(RunId run, RunHistory history) {
     return history.ids(run.value() + 1, 1).contains(run) || history.find(run).isPresent();
   }

@@ -81,10 +81,7 @@ record OwnReferences(
     }
   }
 
-  /**
-   * Returns the key prefixes of unused blobs. Runs share blobs, so this reads the whole history if
-   * any key is a blob's.
-   */
+  /** The key prefixes of unused blobs. Runs share blobs, so this may read the whole history. */
   private Set<String> unusedBlobs(List<String> keys) throws UnprovenException {
     Set<String> stems =
         keys.stream()
@@ -102,9 +99,7 @@ record OwnReferences(
     return stems;
   }
 
-  /**
-   * Visits live blobs before finished runs' blobs, so that a run ending meanwhile is not missed.
-   */
+  /** Visits live blobs first, so that a run that ends meanwhile is not missed. */
   private void forEachBlob(long aboveId, Consumer<Blob> action) throws UnprovenException {
     requireCurrent(live.forEach(action));
     List<RunId> page = history.ids(Long.MAX_VALUE, RUNS_PER_PAGE);

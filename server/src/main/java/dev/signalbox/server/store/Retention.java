@@ -28,29 +28,29 @@ public final class Retention implements AutoCloseable {
 
   private final Ticker ticker = new Ticker("signalbox-retention");
   private final Path file;
-  private final long keptMs;
+  private final long retentionMs;
   private final Expiry expiry;
 
   private final RetentionClock clock;
 
-  public Retention(Path file, Duration kept, Expiry expiry) throws IOException {
+  public Retention(Path file, Duration retention, Expiry expiry) throws IOException {
 
     this.file = file;
-    this.keptMs = kept.toMillis();
+    this.retentionMs = retention.toMillis();
     this.expiry = expiry;
-    this.clock = new RetentionClock(InstantSource.system(), BootClock::nanos, kept, read(file));
+    this.clock = new RetentionClock(InstantSource.system(), BootClock::nanos, retention, read(file));
   }
 
   public void begin() {
     // Start at once, so that even a short-lived server detects a wrong clock.
-    ticker.nowAndEvery(Math.min(ROUND_MS_MAX, keptMs / 2), this::round);
+    ticker.nowAndEvery(Math.min(ROUND_MS_MAX, retentionMs / 2), this::round);
   }
 
   private void round() throws IOException, InterruptedException {
     OptionalLong now = clock.millis();
     boolean more = now.isPresent();
     while (more) {
-      more = expiry.expire(now.getAsLong() - keptMs);
+      more = expiry.expire(now.getAsLong() - retentionMs);
     }
 
     Seen seen = clock.seen();

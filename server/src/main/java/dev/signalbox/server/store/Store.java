@@ -51,10 +51,7 @@ public final class Store {
   private final References references;
   private final Archiver archiver;
 
-  /**
-   * Creates the storage layer. {@code archive} and {@code ownOutputs} are passed in already open,
-   * because the Raft log needs them before this object exists.
-   */
+  /** The archive and outputs are already open, because the Raft log needs them earlier. */
   public Store(
       ServerContext context, Cluster cluster, HistoryArchive archive, OutputStore ownOutputs)
       throws IOException {

@@ -131,22 +131,14 @@ public final class Listeners implements AutoCloseable {
             "cannot listen on " + address + ": " + why + "; choose another --" + option));
   }
 
-  /**
-   * Throws if a port is known to have failed.
-   *
-   * @throws IOException if an address cannot be bound
-   */
+  /** Throws if binding a port is known to have failed. */
   public void check() throws IOException {
     if (grpc.isCompletedExceptionally()) {
       await();
     }
   }
 
-  /**
-   * Waits until all ports are open.
-   *
-   * @throws IOException if an address cannot be bound
-   */
+  /** Waits until all ports are open, or throws if one cannot be bound. */
   public void await() throws IOException {
     try {
       grpc.join();

@@ -30,17 +30,13 @@ public final class WebAddress {
     addName(names, host);
     if (configured.isPresent()) {
       addName(names, configured.get().host());
-      // Also allow the public URL's host:port. Browsers send it in Origin, which no longer matches
-      // Host if a proxy rewrites that header.
+      // Browsers send host:port in Origin, which differs from a Host that a proxy rewrote.
       names.add(configured.get().authority());
     }
     this.hostNames = List.copyOf(names);
   }
 
-  /**
-   * Adds a host to the allowed names, unless it is an IP address or localhost. Those are always
-   * accepted in the Host header, and listing them would also trust pages from their port 80.
-   */
+  /** IP addresses and localhost are always valid hosts. Listing them would trust their port 80. */
   private static void addName(Set<String> names, String host) {
     if (!host.equals("localhost") && !host.contains(":") && !host.matches("[0-9.]+")) {
       names.add(host);

@@ -93,8 +93,7 @@ final class JobTestWorker implements WorkerPort {
 
   @Override
   public void begin(List<Held> held) {
-    // A worker normally recovers these already assigned attempts. This test server is new, so none
-    // of them has started yet: start them as new attempts.
+    // This server is new, so the assigned attempts have not started and need no recovery.
     worker.begin(List.of());
     held.forEach(this::start);
     Thread.ofPlatform().name("signalbox-test-end").daemon().start(this::exitAfterTest);

@@ -171,20 +171,14 @@ public final class LocalWorker implements AutoCloseable {
         LocalWorker::compile);
   }
 
-  /**
-   * Prepares a task's files, and renders their templates. Uses a separate thread, because rendering
-   * the first template takes a second.
-   */
+  /** Prepares a task's files on another thread: rendering the first template takes a second. */
   static CompletionStage<TaskFiles> compile(Run run, int task) {
     return CompletableFuture.supplyAsync(
         () -> RunAssets.of(run, task),
         work -> Thread.ofVirtual().name("assets-" + run.id()).start(work));
   }
 
-  /**
-   * Creates the handle to the task supervisor process. Under systemd, a supervisor left over from
-   * before a restart is replaced, so that new tasks get the unit's current settings.
-   */
+  /** Under systemd, replaces a leftover supervisor, so tasks get the unit's current settings. */
   static Supervisors supervisors(Path directory) {
     Supervisors supervisors = Supervisors.of(directory, launcher("keeper"));
     return SystemdService.isActive() ? supervisors.replaceInherited() : supervisors;
@@ -262,9 +256,7 @@ public final class LocalWorker implements AutoCloseable {
     return broker.join().read(key, withSecrets, _ -> true);
   }
 
-  /**
-   * Connects to the task supervisor, or starts it. Starts and stops of attempts wait until then.
-   */
+  /** Connects to the supervisor, or starts it. Starts and stops of attempts wait until then. */
   public void begin() {
     if (ownsSupervisors) {
       supervisors.begin();

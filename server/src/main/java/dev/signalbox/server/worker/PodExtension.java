@@ -12,15 +12,9 @@ import dev.signalbox.worker.session.Worker;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 
-/**
- * Runs tasks in Kubernetes pods and Argo workflows. It is used only if Kubernetes is configured.
- */
+/** Runs tasks in Kubernetes pods and Argo workflows, if Kubernetes is configured. */
 public interface PodExtension {
-  /**
-   * The worker that gets the engine.
-   *
-   * @param cluster distinguishes this cluster's pods from those of others in the same namespace
-   */
+  /** The engine's worker. {@code cluster} tells its pods from others in the same namespace. */
   record Host(
       ServerConfig config,
       DataDir dataDir,

@@ -6,10 +6,7 @@ import dev.signalbox.server.service.run.SubmitService;
 import dev.signalbox.server.store.Store;
 import dev.signalbox.worker.session.WorkerContext;
 
-/**
- * The server components that its own worker calls. They are supplied late, because the worker is
- * created before the Raft log is opened.
- */
+/** What a server's own worker calls. Supplied late: the worker predates the Raft log. */
 public record ServerPort(
     Replica replica,
     Store store,

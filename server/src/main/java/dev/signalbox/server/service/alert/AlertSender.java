@@ -24,10 +24,7 @@ import java.util.function.LongSupplier;
  * message stays pending until its receiver accepts it, so a new leader resends it.
  */
 public final class AlertSender {
-  /**
-   * The most unfinished deliveries per alert channel. Beyond it, the oldest e-mail that reached
-   * only some recipients is no longer retried.
-   */
+  /** Per channel. Beyond it, the oldest partly delivered e-mail is no longer retried. */
   private static final int DELIVERIES_MAX = 100;
 
   public interface Port {
@@ -52,9 +49,7 @@ public final class AlertSender {
   private final AlertCounts counts = new AlertCounts();
   private volatile CompletableFuture<Boolean> configuring = CompletableFuture.completedFuture(true);
 
-  /**
-   * @param blocking runs each blocking task on its own thread
-   */
+  /** The executor must run each blocking task on its own thread. */
   public AlertSender(Receivers receivers, Port replica, Executor blocking, LongSupplier nanos) {
     this.receivers = receivers;
     this.channels = receivers.channels();
@@ -85,10 +80,7 @@ public final class AlertSender {
     return configuring;
   }
 
-  /**
-   * Starts the alert deliveries that are due. Called a few times a second by one thread; never
-   * blocks.
-   */
+  /** Starts due deliveries. Called a few times a second by one thread; never blocks. */
   public void round() {
     var _ = configure();
     for (Outbox box : replica.alerts().outboxes()) {

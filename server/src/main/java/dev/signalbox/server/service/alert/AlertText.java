@@ -28,9 +28,7 @@ final class AlertText {
 
   private AlertText() {}
 
-  /**
-   * @param uiUrl the web UI's address with a final slash; empty for a message without links
-   */
+  /** The UI's URL ends with a slash, or is empty for a message without links. */
   static AlertMessage message(String channel, Digest digest, String uiUrl) {
     return new AlertMessage(
         id(channel, digest),
@@ -39,10 +37,7 @@ final class AlertText {
         document(channel, digest, uiUrl));
   }
 
-  /**
-   * Builds the fallback for a rejected message. It omits task output and links, which may have
-   * triggered a spam filter.
-   */
+  /** The fallback after a rejection: task output or links may have triggered a spam filter. */
   static AlertMessage withoutDetails(String channel, Digest digest) {
     List<Incident> bare = digest.incidents().stream().map(AlertText::withoutDetail).toList();
     return message(
@@ -54,7 +49,6 @@ final class AlertText {
     return new Incident(full.event(), full.job(), full.run(), full.timeMs(), detail, full.server());
   }
 
-  /** Creates a test message without incidents. */
   static AlertMessage test(String channel, long nowMs) {
     String text = "This is a test of the alert channel " + channel + ". Nothing has failed.";
     String id = channel + "-test-" + nowMs;
@@ -191,7 +185,6 @@ final class AlertText {
     return Instant.ofEpochMilli(incident.timeMs()).truncatedTo(ChronoUnit.SECONDS).toString();
   }
 
-  /** The machine-readable form of the alert. */
   private static Map<String, Object> document(String channel, Digest digest, String uiUrl) {
     Map<String, Object> document = new LinkedHashMap<>();
     document.put("id", id(channel, digest));

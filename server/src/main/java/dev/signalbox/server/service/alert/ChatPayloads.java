@@ -23,9 +23,7 @@ final class ChatPayloads {
 
   private static final String ZERO_WIDTH_SPACE = "\u200b";
 
-  /**
-   * Mentions and Markdown links. Slack ignores them, but Mattermost and similar services do not.
-   */
+  /** Mentions and Markdown links, which Slack ignores but Mattermost and others do not. */
   private static final Pattern MENTION_OR_LINK =
       Pattern.compile("(?<![\\p{L}\\p{N}])@|@(?=everyone|here)|](?=\\()");
 
@@ -52,10 +50,7 @@ final class ChatPayloads {
         "flags", DISCORD_SUPPRESS_EMBEDS);
   }
 
-  /**
-   * Formats an alert for Discord as a code block. Links are moved below the block, because they are
-   * not clickable inside it.
-   */
+  /** A code block, followed by the links, which would not be clickable inside it. */
   private static String discordText(String text) {
     String rest =
         text.lines()
@@ -91,10 +86,7 @@ final class ChatPayloads {
     return Map.of("type", "message", "attachments", List.of(attachment));
   }
 
-  /**
-   * Formats one line for a Microsoft Teams card. Uses a TextRun because, unlike a TextBlock, it
-   * does not render Markdown in the alert's text.
-   */
+  /** Uses a TextRun because a TextBlock would render Markdown in the alert's text. */
   private static Map<String, Object> teamsLine(String line) {
     Map<String, Object> run = new LinkedHashMap<>(Map.of("type", "TextRun", "text", line));
     AlertText.link(line)

@@ -30,9 +30,7 @@ final class Delivery {
   private int failures;
   private long nextNs;
 
-  /**
-   * @param recipients empty unless it is an e-mail
-   */
+  /** Only an e-mail has recipients. */
   Delivery(String channel, Digest digest, List<String> recipients, AlertCounts counts, long nowNs) {
     this.channel = channel;
     this.digest = digest;

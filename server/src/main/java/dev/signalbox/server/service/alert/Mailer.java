@@ -29,9 +29,7 @@ final class Mailer {
   private final MailConfig config;
   private final String password;
 
-  /**
-   * @param timeout for each reply of the server
-   */
+  /** The timeout applies to each reply of the server. */
   Mailer(URI server, MailConfig config, String password, Duration timeout) {
     this.config = config;
     this.password = password;
@@ -53,9 +51,7 @@ final class Mailer {
     session = Session.getInstance(properties);
   }
 
-  /**
-   * @param recipients the subset of the channel's recipients to send to now
-   */
+  /** Sends to a subset of the channel's recipients. The To header still lists all of them. */
   Answer send(AlertMessage alert, List<String> recipients) {
     Address[] to = {};
     try {
@@ -98,8 +94,7 @@ final class Mailer {
       try {
         transport.close();
       } catch (MessagingException e) {
-        // Ignores a failure to close the SMTP connection. The mail has already been accepted or
-        // rejected, and a retry could send a duplicate.
+        // The mail is already accepted or rejected, and a retry could send a duplicate.
         LOG.debug("event=smtp-quit-failed reason=\"{}\"", reason(e));
       }
     }

@@ -46,10 +46,7 @@ public final class Receivers {
   private static final int ANSWER_BYTES_MAX = 300;
   private static final long ANSWER_MS_MAX = 2_000;
 
-  /**
-   * How long to wait for a mail server's reply. Giving up earlier can cause duplicate messages (RFC
-   * 5321, 4.5.3.2.6).
-   */
+  /** Giving up on a reply earlier can cause duplicate messages (RFC 5321, 4.5.3.2.6). */
   private static final Duration SMTP_TIMEOUT = Duration.ofMinutes(10);
 
   private static final int RETRY_AFTER_SECONDS_MAX = 3_600;
@@ -73,7 +70,6 @@ public final class Receivers {
     this.environment = environment;
   }
 
-  /** The web UI's address with a final slash, or empty text. */
   public String uiUrl() {
     return uiUrl.get();
   }
@@ -175,7 +171,7 @@ public final class Receivers {
     HttpResponse<InputStream> response =
         client().send(request, HttpResponse.BodyHandlers.ofInputStream());
     int status = response.statusCode();
-    String said = beginning(response.body());
+    String excerpt = beginning(response.body());
     Result result =
         switch (status) {
           case 400, 413, 415, 422 -> Result.REJECTED;
@@ -185,7 +181,7 @@ public final class Receivers {
     Duration delay =
         retryAfter(response.headers().firstValue("Retry-After").orElse("0"), Instant.now());
     return new Answer(
-        result, "HTTP " + status + (said.isEmpty() ? "" : ": " + said), delay, List.of());
+        result, "HTTP " + status + (excerpt.isEmpty() ? "" : ": " + excerpt), delay, List.of());
   }
 
   /** Reads seconds or a date (RFC 9110, 10.2.3). Anything else means no delay. */
@@ -203,10 +199,7 @@ public final class Receivers {
     return Duration.ofSeconds((long) Math.ceil(Math.clamp(seconds, 0, RETRY_AFTER_SECONDS_MAX)));
   }
 
-  /**
-   * Adds {@code wait=true} to a Discord webhook URL. Without it, Discord reports success even for a
-   * message that it fails to save.
-   */
+  /** Without {@code wait=true}, Discord reports success even if it fails to save a message. */
   private static URI confirmed(URI url) {
     String query = url.getRawQuery();
     return query != null && query.matches("(.*&)?wait=.*")
@@ -257,10 +250,7 @@ public final class Receivers {
         : value;
   }
 
-  /**
-   * Computes a webhook's signature header, such as {@code t=1700000000,v1=…}. The value of v1 is
-   * the HMAC of the timestamp, a dot and the body.
-   */
+  /** The signature header. Its v1 is the HMAC of the timestamp, a dot and the body. */
   static String signature(String secret, long seconds, byte[] body) {
     if (secret.isEmpty()) {
       throw new IllegalArgumentException("the secret is empty");
@@ -284,24 +274,19 @@ public final class Receivers {
                 text.complete("");
               }
             });
-    String said = text.completeOnTimeout("", ANSWER_MS_MAX, TimeUnit.MILLISECONDS).join();
+    String excerpt = text.completeOnTimeout("", ANSWER_MS_MAX, TimeUnit.MILLISECONDS).join();
     body.close();
-    return said.replaceAll("\\s+", " ");
+    return excerpt.replaceAll("\\s+", " ");
   }
 
   /** Creates the client lazily, because most servers send no alerts. */
   private synchronized HttpClient client() {
-    HttpClient made = http;
-    if (made == null) {
-      // Forces HTTP/1.1, because some servers drop the body of a request that offers an upgrade to
-      // HTTP/2, and still answer 200.
-      made =
-          HttpClient.newBuilder()
+    if (http == null) {
+      // Some servers drop the body of a request that offers HTTP/2, and still answer 200.
+      http = HttpClient.newBuilder()
               .version(HttpClient.Version.HTTP_1_1)
               .connectTimeout(SEND_TIMEOUT)
               .build();
-      http = made;
-    }
-    return made;
+      } return http;
   }
 }

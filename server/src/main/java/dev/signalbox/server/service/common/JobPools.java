@@ -28,10 +28,7 @@ public final class JobPools {
     Roles.require(caller, role, pool, "the tasks would use the pool " + pool);
   }
 
-  /**
-   * Finds a pool that does not exist. Empty if the feature level lacks pools, because the job is
-   * then rejected anyway.
-   */
+  /** Empty if the feature level lacks pools, because the job is then rejected anyway. */
   public static Optional<String> missing(State state, List<String> pools) {
     return pools.stream()
         .filter(

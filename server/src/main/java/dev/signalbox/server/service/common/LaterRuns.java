@@ -30,9 +30,7 @@ import java.util.function.UnaryOperator;
  * by earlier releases.
  */
 public final class LaterRuns {
-  /**
-   * How many of a job's newest retries or backfill runs are searched for one that fixed a failure.
-   */
+  /** How many of a job's newest retries or backfill runs are searched for a repair. */
   private static final int RETRIES_MAX = 10_000;
 
   /** The search limit for runs other than retries and backfills, which can be very numerous. */
@@ -40,10 +38,7 @@ public final class LaterRuns {
 
   private static final int CACHED_MAX = 50_000;
 
-  /**
-   * When a new retry is planned, at most this many other retries of the same original run are
-   * loaded.
-   */
+  /** How many other retries of the same original run are loaded to plan a new one. */
   private static final int FAMILY_MAX = 100;
 
   private final RunHistory history;
@@ -56,11 +51,6 @@ public final class LaterRuns {
                   .weigher((RunId _, Work work) -> 1 + work.effects().size() / 2)
                   .build());
 
-  /**
-   * Starts with an empty cache.
-   *
-   * @param currentName gives the name that a job has after any renames
-   */
   public LaterRuns(RunHistory history, UnaryOperator<String> currentName) {
     this.history = history;
     this.currentName = currentName;
@@ -105,10 +95,7 @@ public final class LaterRuns {
     return loaded;
   }
 
-  /**
-   * Creates a lookup for later runs that fixed failed ones. It caches each job's list of runs, so
-   * use it for one request only.
-   */
+  /** The result caches each job's list of runs, so use it for one request only. */
   public Repairs repairs() {
     return new Repairs();
   }

@@ -69,7 +69,7 @@ public final class ListQueries {
     return requested == 0 ? ifUnset : requested;
   }
 
-  private static <E extends Enum<E>> Set<E> choices(
+  public static <E extends Enum<E>> Set<E> choices(
       String what, List<String> given, Class<E> type, Function<E, String> spelling) {
     List<String> known = Arrays.stream(type.getEnumConstants()).map(spelling).toList();
     List<String> upperCase = Arrays.stream(type.getEnumConstants()).map(Enum::name).toList();
@@ -91,9 +91,7 @@ public final class ListQueries {
     return chosen;
   }
 
-  /**
-   * Defaults to failed and cancelled runs for "unresolved", and failed ones for an error search.
-   */
+  /** Defaults to failed and cancelled for "unresolved", and to failed for an error search. */
   private static Set<RunState> states(ListRequest request) {
     Set<RunState> states =
         choices("state", request.getStatesList(), RunState.class, RunState::name);

@@ -1,9 +1,12 @@
 package dev.signalbox.server.service.common;
 
+import dev.signalbox.core.machine.Decision;
+import dev.signalbox.server.raft.replica.Proposals;
+import dev.signalbox.core.machine.Command;
 import dev.signalbox.server.raft.replica.ReplicatedState;
 import dev.signalbox.server.rpc.ApiErrors;
 
-/** Lets a handler read its own write before it responds. */
+/** Lets a handler write, and read its own write before it responds. */
 public final class OwnWrites {
   private OwnWrites() {}
 
@@ -16,5 +19,14 @@ public final class OwnWrites {
     if (!replica.barrier().await()) {
       throw ApiErrors.outcomeUnknown();
     }
+  }
+
+  /** Blocks until the command is decided, and throws if it is rejected. */
+  public static Decision propose(Proposals proposals, Command command) {
+    Decision decision = proposals.propose(command).toCompletableFuture().join();
+    if (decision instanceof Decision.Rejected rejected) {
+      throw ApiErrors.rejected(rejected);
+    }
+    return decision;
   }
 }

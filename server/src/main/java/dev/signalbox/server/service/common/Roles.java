@@ -36,10 +36,7 @@ public final class Roles {
     return sees(caller, run.spec().name());
   }
 
-  /**
-   * Whether the caller may view the alert channel. A channel that is limited to certain namespaces
-   * needs the viewer role in one of them; any other channel is visible to all callers.
-   */
+  /** A channel that is limited to certain namespaces needs the viewer role in one of them. */
   public static boolean sees(Caller caller, AlertChannel channel) {
     return channel.namespaces().isEmpty()
         || channel.namespaces().stream().anyMatch(each -> seesAudience(caller, each));
@@ -69,11 +66,7 @@ public final class Roles {
         : error;
   }
 
-  /**
-   * Requires the role for an object that a job refers to.
-   *
-   * @param use the reference, such as "etl/load runs the job sales/report"
-   */
+  /** Checks a reference, which {@code use} describes: "etl/load runs the job sales/report". */
   public static void require(Caller caller, Role role, String fullName, String use) {
     if (!has(caller, role, fullName)) {
       String needed = Grants.text(role, FullName.namespace(fullName));
@@ -81,10 +74,7 @@ public final class Roles {
     }
   }
 
-  /**
-   * Throws unless the caller has the role in the queue's namespace. The default queue needs no
-   * role, because all namespaces share it.
-   */
+  /** The default queue needs no role, because all namespaces share it. */
   public static void requireQueue(Caller caller, Role role, String queue) {
     if (!queue.equals(JobSpec.QUEUE_DEFAULT)) {
       require(caller, role, queue, "the runs would use the queue " + queue);
@@ -113,9 +103,7 @@ public final class Roles {
     }
   }
 
-  /**
-   * A job sees the updates of the datasets that it names, so its author must be able to view them.
-   */
+  /** A job sees its datasets' updates, so its author must be able to view them. */
   public static void requireDatasets(Caller caller, List<DatasetEdge> edges) {
     edges.forEach(
         edge ->
@@ -126,10 +114,7 @@ public final class Roles {
                 edge.job() + " uses the dataset " + edge.dataset()));
   }
 
-  /**
-   * Selects the names that match the filter ({@link FullName#matches}) and are visible to the
-   * caller.
-   */
+  /** Selects the visible names that match the filter ({@link FullName#matches}). */
   public static Predicate<String> listed(Caller caller, String filter) {
     if (!filter.isEmpty()) {
       require(caller, Role.VIEWER, filter);

@@ -72,10 +72,7 @@ public record RunFinder(ReplicatedState replica, RunHistory history, TokenCodec 
     return run;
   }
 
-  /**
-   * Loads the job's files (assets) into the run. A stored run of a registered job has only a
-   * reference to them.
-   */
+  /** Loads the job's files, to which a stored run of a registered job has only a reference. */
   public Run withAssets(Run run) {
     Run whole = history.withAssets(run);
     if (!Assets.areWhole(whole.spec())) {

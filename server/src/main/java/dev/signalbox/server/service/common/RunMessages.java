@@ -51,10 +51,7 @@ public final class RunMessages {
   /** Above this many attempts in a run, each task lists only its latest ones. */
   private static final int ATTEMPTS_MAX = 5_000;
 
-  /**
-   * The size up to which a response includes the job's definition. By default, gRPC clients reject
-   * larger messages.
-   */
+  /** By default, gRPC clients reject larger messages. */
   private static final int RESPONSE_BYTES_MAX = 4 << 20;
 
   private static final int SMALL_TASKS_MAX = 200;
@@ -97,10 +94,7 @@ public final class RunMessages {
     return whole.getSerializedSize() <= RESPONSE_BYTES_MAX ? whole : without;
   }
 
-  /**
-   * Renders the run's job definition as text. Uses the job as submitted, because in the run's own
-   * copy, loops and conditions have already been expanded into plain tasks.
-   */
+  /** Uses the job as submitted: the run's copy has its loops and conditions expanded. */
   private static String definition(Run run) {
     JobSpec job = run.submission().spec();
     List<TaskSpec> nested =
@@ -112,10 +106,7 @@ public final class RunMessages {
     return JobWriter.definition(job.withTasks(own), run.submission().priority(), nested);
   }
 
-  /**
-   * Hides data source passwords and a literal container registry login. Other secrets are only
-   * references.
-   */
+  /** Hides data source passwords and a literal registry login. Other secrets are references. */
   public static TaskSpec redacted(TaskSpec task) {
     TaskSpec shown = Datasource.map(task, SecretSeal::shown);
     String login = task.env().get(Container.LOGIN_VARIABLE);
@@ -293,10 +284,7 @@ public final class RunMessages {
     };
   }
 
-  /**
-   * Converts a state change to a response. The message and exit code are set only if the run, task
-   * or attempt is still in that state.
-   */
+  /** Sets the message and exit code only if the run, task or attempt is still in that state. */
   public static Response change(Run run, Change change) {
     StatusChange.Builder status =
         StatusChange.newBuilder().setState(change.word()).setTime(time(change.timeMs()));

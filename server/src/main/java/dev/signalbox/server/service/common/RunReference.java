@@ -26,11 +26,7 @@ public record RunReference(Token token, boolean byToken) {
     return !TokenCodec.looksLikeToken(text) && RunId.parse(text).isEmpty();
   }
 
-  /**
-   * Parses a run id, token or job name, and rejects anything else.
-   *
-   * @param latest finds the latest run of a job
-   */
+  /** Resolves a job name with {@code latest}. Throws if the text is not a reference. */
   static RunReference parse(
       String text, TokenCodec tokens, Function<String, Optional<RunId>> latest) {
     if (TokenCodec.looksLikeToken(text)) {

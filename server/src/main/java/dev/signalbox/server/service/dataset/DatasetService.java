@@ -184,10 +184,6 @@ public record DatasetService(RunFinder runs, Proposals proposals) {
   }
 
   private Decision change(DatasetRequest request) {
-    Decision decision = proposals.propose(new ChangeDatasets(request)).toCompletableFuture().join();
-    if (decision instanceof Decision.Rejected rejected) {
-      throw ApiErrors.rejected(rejected);
-    }
-    return decision;
+    return OwnWrites.propose(proposals, new ChangeDatasets(request));
   }
 }

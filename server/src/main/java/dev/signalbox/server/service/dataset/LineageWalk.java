@@ -18,10 +18,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/**
- * A breadth-first search through jobs and datasets, which stops at those that the caller cannot
- * see.
- */
+/** A breadth-first search through the jobs and datasets that the caller can see. */
 final class LineageWalk {
   /** Keeps a response below the 4 MiB that clients accept. */
   private static final int BYTES_MAX = 3_500_000;
@@ -64,11 +61,7 @@ final class LineageWalk {
         .forEach(node -> betweenJobs.computeIfAbsent(node, _ -> new ArrayList<>()).add(edge));
   }
 
-  /**
-   * Searches breadth-first from the start nodes, along the edges that {@code followed} accepts. A
-   * direction is 1 for downstream or -1 for upstream. If both are given, they advance together, one
-   * level at a time.
-   */
+  /** A direction is 1 for downstream or -1 for upstream. Both advance together, by level. */
   void from(List<Node> starts, List<Integer> directions, int depth, Predicate<Edge> followed) {
     record Visit(Node node, int direction) {}
     starts.forEach(node -> distances.put(node, 0));
@@ -94,8 +87,7 @@ final class LineageWalk {
       }
       level = next;
     }
-    // An edge that leads from an upstream node straight to a downstream one bypasses the start, so
-    // neither the upstream nor the downstream search followed it. Add such edges now.
+    // Add edges straight from an upstream to a downstream node, which neither search followed.
     for (Node node :
         distances.entrySet().stream()
             .filter(each -> directions.size() > 1 && each.getValue() < 0)

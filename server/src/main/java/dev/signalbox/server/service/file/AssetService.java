@@ -18,11 +18,7 @@ import dev.signalbox.server.rpc.OperationTable;
 import dev.signalbox.server.rpc.ServiceException;
 import java.util.function.BiFunction;
 
-/**
- * Serves the assets (files submitted with the job) of a run.
- *
- * @param runs finds a run with its assets; may read a disk
- */
+/** Serves the files submitted with a run's job. {@code runs} may read a disk. */
 public record AssetService(BiFunction<Caller, String, Run> runs, BlobPermits permits) {
   public void register(OperationTable table) {
     table.blocking(AssetServiceGrpc.getGetMethod(), this::get);

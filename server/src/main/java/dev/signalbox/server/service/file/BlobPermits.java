@@ -26,10 +26,7 @@ import java.security.MessageDigest;
  * blob. The progress of this check is signed, and sent in the {@code server} field.
  */
 public record BlobPermits(BlobPort blobs, TokenCodec keys) {
-  /**
-   * Prefixes the {@code server} field while an uploader proves that it has the blob's content. No
-   * server id contains a colon.
-   */
+  /** Prefixes the {@code server} field during a proof. No server id contains a colon. */
   private static final String PROOF = "proof:";
 
   private static final int CHUNK_BYTES = BlobPort.WRITE_BYTES_MAX;
@@ -41,7 +38,6 @@ public record BlobPermits(BlobPort blobs, TokenCodec keys) {
     return Roles.seesAll(caller) || caller.kind() == Caller.Kind.WORKER;
   }
 
-  /** Builds the blob's API message, with a signed permit that lets the caller read it. */
   public dev.signalbox.api.v1.Blob issue(Caller caller, Blob blob) {
     return BlobMessages.of(blob).toBuilder().setPermit(permit(caller, blob)).build();
   }

@@ -18,10 +18,7 @@ import java.util.stream.Stream;
 
 /** Predicts what a new backfill will wait for, and which other jobs it will start. */
 record BackfillOutlook(Caller caller, ReplicatedState replica) {
-  /**
-   * Builds the prediction. It locks the replicated state separately for each scheduled time, so
-   * that a long backfill does not block the thread that applies the Raft log.
-   */
+  /** Locks the state once per scheduled time, so as not to block the log's apply thread. */
   Backfill of(RegisteredJob job, BackfillOrder order, List<BackfillOrder> downstream) {
     State state = replica.state();
     Predicate<String> visible = name -> Roles.sees(caller, name);

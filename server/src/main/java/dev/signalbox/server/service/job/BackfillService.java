@@ -65,7 +65,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** The API calls for backfills, which run a job for past times. Each may block on other servers. */
+/** Serves backfills, which run a job for past times. Calls may block on other servers. */
 public record BackfillService(ReplicatedState replica, JobService jobs, RunHistory history) {
   private static final List<String> ACTIONS =
       Arrays.stream(Backfill.Action.values()).map(Enum::name).toList();
@@ -107,8 +107,7 @@ public record BackfillService(ReplicatedState replica, JobService jobs, RunHisto
           .build();
     }
     if (order.ticks().isEmpty()) {
-      // There are no times to run. This may be a resent request whose first call already started
-      // them, so return the backfill with this request id if there is one.
+      // This may be a resent request whose first call already started all the times.
       return replica
           .backfills()
           .ofRequest(order.requestId())
@@ -116,8 +115,7 @@ public record BackfillService(ReplicatedState replica, JobService jobs, RunHisto
           .orElseGet(() -> dev.signalbox.api.v1.Backfill.newBuilder().setJob(job.name()).build());
     }
     requireAllCanStart(order, more);
-    // The backfills start one by one, upstream jobs first. A failure partway through is safe,
-    // because downstream backfills wait for upstream ones.
+    // Upstream jobs start first. A failure midway is safe: downstream backfills wait for them.
     dev.signalbox.api.v1.Backfill.Builder begun = begin(caller, order, request).toBuilder();
     more.forEach(each -> begun.addDownstream(begin(caller, each, request)));
     return begun
@@ -203,8 +201,7 @@ public record BackfillService(ReplicatedState replica, JobService jobs, RunHisto
                     job
                         + " would need too many downstream runs; split the backfill into smaller ranges");
               }
-              // Derive a distinct request id for each job, which stays the same if the call is
-              // repeated.
+              // Each job gets its own request id, which is the same if the call is repeated.
               String id =
                   UUID.nameUUIDFromBytes((first.requestId() + " " + job).getBytes(UTF_8))
                       .toString();
@@ -228,11 +225,7 @@ public record BackfillService(ReplicatedState replica, JobService jobs, RunHisto
   }
 
   private static BackfillOrder order(Caller caller, BackfillRequest request, List<Tick> ticks) {
-    int atMost = request.getAtMost() == 0 ? 1 : request.getAtMost();
-    if (atMost < 1 || atMost > BackfillOrder.AT_MOST_MAX) {
-      throw ApiErrors.badRequest(
-          "atMost: " + atMost + " must be from 1 to " + BackfillOrder.AT_MOST_MAX);
-    }
+    int atMost = ListQueries.count("atMost:", request.getAtMost(), 1, BackfillOrder.AT_MOST_MAX);
     if (!request.getQueue().isEmpty() && !FullName.is(request.getQueue())) {
       throw ApiErrors.badRequest(
           "queue " + Quoting.quote(request.getQueue()) + " is not a valid name");
@@ -341,10 +334,7 @@ public record BackfillService(ReplicatedState replica, JobService jobs, RunHisto
 
   private dev.signalbox.api.v1.Backfill done(
       Caller caller, Command command, Supplier<Backfill> then) {
-    Decision decision = jobs.proposals().propose(command).toCompletableFuture().join();
-    if (decision instanceof Decision.Rejected rejected) {
-      throw ApiErrors.rejected(rejected);
-    }
+    OwnWrites.propose(jobs.proposals(), command);
     OwnWrites.await(replica);
     return whole(caller, then.get());
   }

@@ -47,10 +47,7 @@ final class BackfillTimes {
         .toList();
   }
 
-  /**
-   * The scheduled times to rerun, one per failed run: the run's own time, or else the latest time
-   * with the same data window.
-   */
+  /** One time per failed run: its own, or else the latest with the same data window. */
   private Set<Tick> failed() {
     Map<LastRun, Tick> repeats = new HashMap<>();
     for (Tick tick : ticks.stream().sorted(Comparator.comparingLong(Tick::timeMs)).toList()) {

@@ -15,7 +15,6 @@ public final class Diffs {
   private static final int LINES_MAX = 5_000;
   private static final int CHARS_MAX = 1_000_000;
 
-  /** A job as text, with its assets. */
   public record Definition(String text, Assets assets) {}
 
   private Diffs() {}

@@ -49,11 +49,7 @@ import java.util.TreeMap;
 public final class Documents {
   private Documents() {}
 
-  /**
-   * Parses a document into a job that is safe to store in the log.
-   *
-   * @throws ServiceException listing all problems and their positions
-   */
+  /** Returns a job that is safe to store in the log, or throws with all problems. */
   public static Good read(JobDocument document, Submitter from) {
     SubmissionRules rules = from.rules();
     List<Problem> problems = new ArrayList<>();
@@ -93,11 +89,7 @@ public final class Documents {
     };
   }
 
-  /**
-   * Parses a document for registration, which lets other users read its text.
-   *
-   * @throws ServiceException as {@link #read}; also if a data source's URL holds a password
-   */
+  /** Parses a document for registration. Others can then read it, so it may hold no password. */
   static JobDefinition definition(JobDocument document, Submitter from) {
     Good good = read(document, from);
     List<Problem> problems = new ArrayList<>();
@@ -126,8 +118,7 @@ public final class Documents {
     if (Roles.has(from.caller(), Role.EDITOR, good.spec().name())) {
       PolicyRules.requireSources(from.state(), from.rules().pinning().engines(), good.spec());
     }
-    // Write the namespace into the stored job file, so that applying that text again names the same
-    // job, whatever the client's default namespace is.
+    // With its namespace, the stored text names the same job whatever the client's default is.
     String text = NamespaceWriter.write(document.getText(), good.spec().name());
     JobSpec job = withTables(good.spec(), from);
     if (!job.equals(good.spec())) {
@@ -231,10 +222,7 @@ public final class Documents {
         && (document.getAssetsCount() == 0 || version.assets().equals(Assets.of(assets(document))));
   }
 
-  /**
-   * The assets (job files) that must accompany the version's document. Empty if the document parses
-   * without them, because it embeds their content.
-   */
+  /** The files that must accompany the document. Empty if it embeds their content. */
   static Map<String, ByteString> assetsBeside(JobVersion version) {
     Map<String, ByteString> files = new TreeMap<>();
     byte[] text = version.text().getBytes(StandardCharsets.UTF_8);

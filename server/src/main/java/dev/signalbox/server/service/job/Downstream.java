@@ -26,20 +26,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/**
- * Finds the jobs that transitively depend on a backfilled job, and which of their scheduled times
- * must run again.
- */
+/** Finds the jobs that transitively depend on a backfilled job, and their times to rerun. */
 final class Downstream {
-  private static final int AT_ONCE = 1_000;
+  private static final int BATCH_SIZE = 1_000;
 
   private final JobRegistry jobs;
   private final Lineage lineage;
 
-  /**
-   * The jobs already searched. Prevents endless recursion, because datasets that tasks report at
-   * run time can make jobs depend on each other in a cycle.
-   */
+  /** Datasets that tasks report at run time can make jobs depend on each other in a cycle. */
   private final Set<String> visited = new HashSet<>();
 
   private final FeatureLevel level;
@@ -60,10 +54,7 @@ final class Downstream {
     this.nowMs = nowMs;
   }
 
-  /**
-   * Returns the scheduled times to rerun for each downstream job, in dependency order. An excluded
-   * job is not rerun, so it causes no further reruns.
-   */
+  /** Returns the jobs in dependency order. An excluded job causes no further reruns. */
   static Map<String, List<Tick>> of(
       BackfillOrder first,
       ReplicatedState replica,
@@ -107,24 +98,20 @@ final class Downstream {
     return ticks;
   }
 
-  /**
-   * The schedule's past times that depend on any of the {@code upstream} times, which must be
-   * sorted.
-   */
+  /** The schedule's past times that depend on {@code upstream}, which must be sorted. */
   private List<Tick> touched(Schedule schedule, List<Tick> upstream, boolean byDataset) {
     Schedule past = schedule.withPast();
     ScheduleTimes times = new ScheduleTimes(beforeStart ? past.withoutStart() : past);
     List<Tick> touched = new ArrayList<>();
     Deque<Tick> open = new ArrayDeque<>(upstream);
     long afterMs = Math.min(upstream.getFirst().timeMs(), upstream.getFirst().fromMs()) - 1;
-    // Start the search earlier, because a data window shifted forward ends after its scheduled
-    // time.
+    // Start earlier, because a data window shifted forward ends after its scheduled time.
     afterMs -=
         times.after(afterMs, 1).ticks().stream()
             .mapToLong(tick -> 2 * (tick.needsUntilMs() - tick.timeMs()))
             .sum();
     while (touched.size() <= BackfillOrder.TICKS_MAX) {
-      ScheduleTimes.Found next = times.after(afterMs, AT_ONCE);
+      ScheduleTimes.Found next = times.after(afterMs, BATCH_SIZE);
       for (Tick tick : next.ticks()) {
         Dependency dependency =
             byDataset

@@ -1,5 +1,6 @@
 package dev.signalbox.server.service.job;
 
+import dev.signalbox.server.service.common.ListQueries;
 import dev.signalbox.api.v1.DiffJobRequest;
 import dev.signalbox.api.v1.GetJobRequest;
 import dev.signalbox.api.v1.JobDiff;
@@ -91,13 +92,10 @@ public record JobDetailService(JobService jobs) {
   }
 
   SchedulePreview previewSchedule(Caller caller, PreviewScheduleRequest request) {
-    if (request.getCount() < 0 || request.getCount() > TICKS_MAX) {
-      throw ApiErrors.badRequest("count " + request.getCount() + " must be from 1 to " + TICKS_MAX);
-    }
+    int count = ListQueries.count("count", request.getCount(), TICKS_DEFAULT, TICKS_MAX);
     RegisteredJob job = jobs.registered(caller, Role.VIEWER, request.getJob());
     SchedulePreview.Builder preview = SchedulePreview.newBuilder();
     if (!job.schedule().isNone()) {
-      int count = request.getCount() == 0 ? TICKS_DEFAULT : request.getCount();
       preview.setTimeZone(job.schedule().timezone());
       new ScheduleTimes(job.schedule())
           .after(System.currentTimeMillis(), count)

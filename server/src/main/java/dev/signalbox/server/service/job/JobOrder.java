@@ -42,10 +42,7 @@ record JobOrder(Function<RegisteredJob, String> position, Comparator<String> dir
     return HexFormat.of().toHexDigits(timeMs);
   }
 
-  /**
-   * Returns the sort key for an owner. It is hex-encoded, because hex digits sort after the key
-   * separator ".", and before the "z" that puts jobs without an owner last.
-   */
+  /** Hex digits sort after the separator ".", and before the "z" of jobs without an owner. */
   private static String sortable(String owner) {
     return owner.isEmpty()
         ? "z"

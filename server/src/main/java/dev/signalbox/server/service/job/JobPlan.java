@@ -1,5 +1,6 @@
 package dev.signalbox.server.service.job;
 
+import dev.signalbox.core.registry.Schedule;
 import dev.signalbox.api.v1.ApplyJobsRequest;
 import dev.signalbox.api.v1.ApplyJobsResponse;
 import dev.signalbox.api.v1.JobDocument;
@@ -70,13 +71,7 @@ final class JobPlan {
     this.now = now;
   }
 
-  /**
-   * Plans the changes from the registered jobs to the documents.
-   *
-   * @param request says whether to delete the namespace's jobs that no document defines
-   * @param role the role that the caller needs in each document's namespace
-   * @throws ServiceException if the documents are invalid
-   */
+  /** Throws if a document is invalid, or the caller lacks the role in its namespace. */
   static JobPlan of(
       List<JobDocument> documents,
       ApplyJobsRequest request,
@@ -116,10 +111,7 @@ final class JobPlan {
     return source.isNone() || source.sync().equals(job.latest().source().sync());
   }
 
-  /**
-   * Adds the job changes that the documents require to this plan. {@code covered} tests whether the
-   * request may delete a registered job that no document defines.
-   */
+  /** {@code covered} tests whether the request may delete a job that no document defines. */
   private void add(
       List<JobDocument> documents, Submitter from, Role role, Predicate<RegisteredJob> covered) {
     read(documents, from);
@@ -227,9 +219,7 @@ final class JobPlan {
   }
 
   private Optional<String> calendarWarning(String job, long nowMs) {
-    return Optional.ofNullable(wanted.get(job))
-        .map(JobDefinition::schedule)
-        .or(() -> now.get(job).map(RegisteredJob::schedule))
+    return scheduleAfterwards(job)
         .filter(schedule -> !schedule.calendar().isNone())
         .flatMap(schedule -> new ScheduleTimes(schedule).calendarWarning(nowMs))
         .map(warning -> job + ": " + warning);
@@ -257,7 +247,6 @@ final class JobPlan {
                         .formatted(name, before)));
   }
 
-  /** Plans the deletion of one job. */
   static JobPlan without(Caller caller, RegisteredJob job, JobRegistry now) {
     JobPlan plan = new JobPlan(caller, now, GitSource.NONE);
     plan.delete(job);
@@ -316,10 +305,12 @@ final class JobPlan {
     return changed == null ? now.get(job).map(RegisteredJob::spec) : Optional.of(changed.spec());
   }
 
+  private Optional<Schedule> scheduleAfterwards(String job) {
+    return Optional.ofNullable(wanted.get(job)).map(JobDefinition::schedule).or(() -> now.get(job).map(RegisteredJob::schedule));
+  }
+
   private boolean isScheduled(String job) {
-    return Optional.ofNullable(wanted.get(job))
-        .map(JobDefinition::schedule)
-        .or(() -> now.get(job).map(RegisteredJob::schedule))
+    return scheduleAfterwards(job)
         .filter(schedule -> !schedule.isNone())
         .isPresent();
   }
@@ -346,12 +337,7 @@ final class JobPlan {
         .isPresent();
   }
 
-  /**
-   * The result of parsing a document.
-   *
-   * @param job the job's name
-   * @param changed null if the document is unchanged or invalid
-   */
+  /** A parsed document. {@code changed} is null if it is unchanged or invalid. */
   private record Reading(
       String job, @Nullable JobDefinition changed, @Nullable ServiceException problem) {}
 

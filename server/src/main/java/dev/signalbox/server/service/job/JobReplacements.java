@@ -31,11 +31,7 @@ record JobReplacements(JobRegistry now, Set<String> defined) {
         .orElse(job);
   }
 
-  /**
-   * The registered job that this definition replaces by a rename.
-   *
-   * @param isOwn false for a job that a git sync must not take from its owner
-   */
+  /** {@code isOwn} is false for a job that a git sync must not take from its owner. */
   Optional<RegisteredJob> replaced(JobDefinition job, Predicate<RegisteredJob> isOwn) {
     Optional<String> old = now.replacedBy(job);
     String renamed = job.spec().name() + " is renamed from " + old.orElse("");

@@ -192,10 +192,7 @@ public record JobService(
         : decision;
   }
 
-  /**
-   * Removes the worker's name from a job definition if the cluster's feature level is too old to
-   * store that field. The job's tasks remain pinned to the worker by their labels.
-   */
+  /** Old feature levels cannot store the worker's name. Labels still pin the tasks to it. */
   private JobChange storable(JobChange change) {
     JobDefinition job = change.definition();
     return job == null || replica.levels().latest().has(Feature.FILES)
@@ -357,10 +354,7 @@ public record JobService(
             state -> new TriggerReasons(state, job, FullName.sameNamespace(job.name())).first());
   }
 
-  /**
-   * Describes why the job's scheduled runs are delayed. Uses the wall clock too, because the
-   * replicated state's clock advances only when a log entry is applied.
-   */
+  /** Also uses the wall clock, because the state's clock advances only with log entries. */
   private Delay delay(RegisteredJob job) {
     long nowMs = System.currentTimeMillis();
     return replica.read(

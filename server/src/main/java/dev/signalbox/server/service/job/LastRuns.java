@@ -47,7 +47,6 @@ final class LastRuns {
   private final Map<Interval, LastRun> byWindow = new HashMap<>();
   private final Map<Long, LastRun> byTime = new HashMap<>();
 
-  /** Loads the runs that may match the given scheduled times. */
   LastRuns(RunHistory history, String job, Window window, List<Tick> ticks) {
     hasWindow = window.model() != Window.Model.TICKS;
     long firstMs = ticks.stream().mapToLong(tick -> earliestMs(tick, window)).min().orElseThrow();

@@ -24,11 +24,7 @@ public record SubmissionRules(
     Suspensions suspensions,
     BlobPort blobs,
     Pinning pinning) {
-  /**
-   * Expands each SQL task with a {@code TO RUN} statement into SQL and container tasks.
-   *
-   * @throws ServiceException SB-SPEC-400 if a task cannot be expanded
-   */
+  /** Expands each {@code TO RUN} task into SQL and container tasks, or throws SB-SPEC-400. */
   public JobSpec withChains(JobSpec job, SharedValues values) {
     List<SpecCheck.Problem> problems = new ArrayList<>();
     JobSpec expanded = new RunChains(dataSources, pinning.engines(), values).expand(job, problems);

@@ -67,8 +67,7 @@ final class SyncRules {
   static void requireValid(JobSpec job) {
     TaskSpec task = job.tasks().getFirst();
     Optional<GitSync> sync = GitSync.of(job);
-    // Require the STATE option: a task that has it never runs concurrently with itself, so the sync
-    // applies git commits in order.
+    // A task with state never runs concurrently with itself, so commits are applied in order.
     if (sync.isEmpty() || task.get(TaskOption.STATE).isEmpty()) {
       throw invalid(
           job.name() + " does not have the form of a sync; create it with: signalbox job sync");

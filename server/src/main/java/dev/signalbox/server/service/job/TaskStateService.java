@@ -80,7 +80,7 @@ public record TaskStateService(ReplicatedState replica, Proposals proposals) {
       }
     }
     TaskValues.check(request.getValuesMap(), ErrorCode.REQUEST_INVALID);
-    change(
+    OwnWrites.propose(proposals, 
         new SetTaskState(key, request.getValuesMap(), Roles.author(caller, request.getAuthor())));
     OwnWrites.await(replica);
     return message(states(key.job()).getOrDefault(key.task(), unset(key)));
@@ -93,21 +93,16 @@ public record TaskStateService(ReplicatedState replica, Proposals proposals) {
         throw ApiErrors.badRequest("give either a task or all");
       }
       var _ = states(request.getJob());
-      change(new ClearJobState(request.getJob()));
+      OwnWrites.propose(proposals, new ClearJobState(request.getJob()));
       return TaskStateValues.getDefaultInstance();
     }
     StateKey key = new StateKey(request.getJob(), request.getTask());
     var _ = editableNames(caller, key);
-    change(new SetTaskState(key, Map.of(), ""));
+    OwnWrites.propose(proposals, new SetTaskState(key, Map.of(), ""));
     return message(unset(key));
   }
 
-  private void change(Command command) {
-    Decision decision = proposals.propose(command).toCompletableFuture().join();
-    if (decision instanceof Decision.Rejected rejected) {
-      throw ApiErrors.rejected(rejected);
-    }
-  }
+
 
   /** The names of the task's declared or stored values. Throws if there are none. */
   private Set<String> editableNames(Caller caller, StateKey key) {
@@ -123,10 +118,7 @@ public record TaskStateService(ReplicatedState replica, Proposals proposals) {
     return names;
   }
 
-  /**
-   * Returns the values that the job's tasks store between runs, by task name. Loop items, tasks of
-   * nested jobs and tasks with a state key are listed only after they have stored a value.
-   */
+  /** Loop items, nested jobs' tasks and tasks with a state key appear once they store a value. */
   private NavigableMap<String, TaskStates.Stored> states(String job) {
     NavigableMap<String, TaskStates.Stored> all = new TreeMap<>();
     for (TaskSpec task : tasks(job)) {

@@ -21,10 +21,7 @@ import java.util.stream.Stream;
 
 /** Derives scheduled times for a dataset-triggered job from its datasets' time windows. */
 public record TriggerTimes(State state, RegisteredJob job) {
-  /**
-   * How far past a requested time {@link #named} searches for a data window. The short span is
-   * tried first.
-   */
+  /** How far past a requested time to search for a data window, shortest span first. */
   private static final List<Duration> SEARCHED = List.of(Duration.ofDays(2), Duration.ofDays(400));
 
   /** The time zone of the first upstream schedule, or UTC if there is none. */
@@ -48,9 +45,7 @@ public record TriggerTimes(State state, RegisteredJob job) {
     return TriggerWindows.between(state.datasets(), job, range, planned);
   }
 
-  /**
-   * The window for the parameter {@code tick} or {@code window_date}, if only one of them is set.
-   */
+  /** The window for the parameter "tick" or "window_date", if only one of them is set. */
   public Optional<Tick> named(Map<String, String> params) {
     String date = params.get("window_date");
     String text = date == null ? params.get("tick") : date;

@@ -36,10 +36,7 @@ final class AdoptedOutput {
   private final boolean enabled;
   private final TreeMap<Integer, Delivered> tasks = new TreeMap<>();
 
-  /**
-   * Resumes from a fetch token's counts of the output that each task has already delivered. If the
-   * token's format cannot store such counts, {@code enabled} is false and attempts are not merged.
-   */
+  /** {@code enabled} is false if the token's format cannot store delivery counts. */
   AdoptedOutput(Run run, List<Delivered> delivered, boolean enabled) {
     this.run = run;
     this.enabled = enabled;
@@ -113,7 +110,7 @@ final class AdoptedOutput {
     if (isHandOver(change)) {
       tasks.computeIfPresent(
           change.task(),
-          (task, had) -> had.with(had.results().repeatAll(), had.lines().repeatAll()));
+          (task, previous) -> previous.with(previous.results().repeatAll(), previous.lines().repeatAll()));
     } else if (change.ofAttempt()
         ? AttemptState.values()[change.state()].terminal()
         : !change.ofRun() && TaskState.values()[change.state()].terminal()) {
@@ -125,12 +122,12 @@ final class AdoptedOutput {
     boolean isLine = isLine(response);
     int results = isLine || !enabled ? 0 : results(response);
     if ((isLine || results > 0) && (tasks.containsKey(task) || needsEntry(task, attempt))) {
-      Delivered had = tasks.getOrDefault(task, Delivered.nothing(task));
-      int firstLine = isLine && had.lines().total() == 0 ? fingerprint(response) : had.firstLine();
+      Delivered previous = tasks.getOrDefault(task, Delivered.nothing(task));
+      int firstLine = isLine && previous.lines().total() == 0 ? fingerprint(response) : previous.firstLine();
       tasks.put(
           task,
           new Delivered(
-              task, had.results().plus(results), had.lines().plus(isLine ? 1 : 0), firstLine));
+              task, previous.results().plus(results), previous.lines().plus(isLine ? 1 : 0), firstLine));
     }
   }
 
@@ -172,13 +169,13 @@ final class AdoptedOutput {
    * @return the number of the frame's responses to skip; {@link Integer#MAX_VALUE} for all
    */
   int skip(int task, Frame frame) {
-    Delivered had = tasks.get(task);
-    if (had == null) {
+    Delivered previous = tasks.get(task);
+    if (previous == null) {
       return 0;
     }
     if (frame instanceof Frame.Log log) {
-      return log.stream() == StreamKind.STDOUT && had.lines().repeated() > 0
-          ? skipLines(had, log)
+      return log.stream() == StreamKind.STDOUT && previous.lines().repeated() > 0
+          ? skipLines(previous, log)
           : 0;
     }
     int count =
@@ -188,27 +185,27 @@ final class AdoptedOutput {
           case Frame.RowPiece piece -> piece.first() ? 1 : 0;
           case Frame.Log _, Frame.Notice _ -> 0;
         };
-    int skipped = (int) Math.min(count, had.results().repeated());
-    tasks.put(task, had.with(had.results().skip(skipped), had.lines()));
+    int skipped = (int) Math.min(count, previous.results().repeated());
+    tasks.put(task, previous.with(previous.results().skip(skipped), previous.lines()));
     return skipped > 0 && skipped == count ? Integer.MAX_VALUE : skipped;
   }
 
-  private int skipLines(Delivered had, Frame.Log log) {
+  private int skipLines(Delivered previous, Frame.Log log) {
     List<Response> lines =
         Responses.all(log, new Responses.Source("", 0)).stream()
             .filter(AdoptedOutput::isLine)
             .toList();
-    Count count = had.lines();
+    Count count = previous.lines();
     if (count.repeated() == count.total()
         && !lines.isEmpty()
-        && fingerprint(lines.getFirst()) != had.firstLine()) {
+        && fingerprint(lines.getFirst()) != previous.firstLine()) {
       // The pod's log was rotated, so the count of delivered lines no longer says where to resume.
       // Skip nothing: duplicate lines are better than missing ones.
-      tasks.put(had.task(), had.with(had.results(), Count.ZERO));
+      tasks.put(previous.task(), previous.with(previous.results(), Count.ZERO));
       return 0;
     }
     int skipped = (int) Math.min(lines.size(), count.repeated());
-    tasks.put(had.task(), had.with(had.results(), count.skip(skipped)));
+    tasks.put(previous.task(), previous.with(previous.results(), count.skip(skipped)));
     return skipped < count.repeated() ? Integer.MAX_VALUE : skipped;
   }
 }

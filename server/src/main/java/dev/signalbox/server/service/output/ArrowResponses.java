@@ -75,11 +75,7 @@ final class ArrowResponses {
     return encoded;
   }
 
-  /**
-   * Encodes one response that could not be converted together with its neighbors. The client cannot
-   * read the internal column layout, so that becomes Arrow or packed rows. Other rows pass
-   * unchanged.
-   */
+  /** Clients cannot read the internal column layout, so it becomes Arrow or packed rows. */
   private Response alone(Response rows) {
     byte[] packed = PackedBytes.of(rows.getPackedRows());
     if (!ColumnBatch.isLayoutOf(packed)) {

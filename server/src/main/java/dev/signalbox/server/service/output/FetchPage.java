@@ -34,7 +34,7 @@ final class FetchPage {
 
   private final Run run;
   private final OutputSource output;
-  private final PageOptions room;
+  private final PageOptions options;
   private final AdoptedOutput adopted;
 
   private final List<Response> responses = new ArrayList<>();
@@ -45,11 +45,11 @@ final class FetchPage {
   private int changes;
   private int turn;
 
-  private FetchPage(Run run, Cursor cursor, OutputSource output, PageOptions room, boolean merged) {
+  private FetchPage(Run run, Cursor cursor, OutputSource output, PageOptions options, boolean merged) {
     this.adopted = new AdoptedOutput(run, cursor.delivered(), merged);
     this.run = run;
     this.output = output;
-    this.room = room;
+    this.options = options;
     this.changes = cursor.changes();
     this.turn = cursor.turn();
   }
@@ -80,20 +80,16 @@ final class FetchPage {
    */
   record Filled(List<Response> responses, Cursor cursor, boolean end, int longRowBytes) {}
 
-  /**
-   * Fills a page.
-   *
-   * @param merged whether attempts that share a pod appear as one
-   */
+  /** If {@code merged}, attempts that share a pod appear as one. */
   static Filled fill(
-      Run run, Cursor cursor, OutputSource output, PageOptions room, boolean merged) {
+      Run run, Cursor cursor, OutputSource output, PageOptions options, boolean merged) {
     if (cursor.changes() > run.changes().size()) {
       // The token came from a server that is ahead. Return nothing until this one catches up.
       return new Filled(List.of(), cursor, false, 0);
     }
-    FetchPage page = new FetchPage(run, cursor, output, room, merged);
+    FetchPage page = new FetchPage(run, cursor, output, options, merged);
     page.open(cursor);
-    if (room.repeatHeads()) {
+    if (options.repeatHeads()) {
       page.repeatHeads();
     }
     page.passChanges();
@@ -148,7 +144,7 @@ final class FetchPage {
         head(reading).ifPresent(responses::add);
       }
     }
-    responses.forEach(head -> bytes += room.sizing().bytes(head));
+    responses.forEach(head -> bytes += options.sizing().bytes(head));
   }
 
   private Optional<Response> head(Reading reading) {
@@ -179,7 +175,7 @@ final class FetchPage {
   private void passChanges() {
     while (!full && changes < run.changes().size()) {
       Change change = run.changes().get(changes);
-      if (drainedBefore(change) && adopted.response(change).map(this::give).orElse(true)) {
+      if (drainedBefore(change) && adopted.response(change).map(this::add).orElse(true)) {
         adopted.passed(change);
         track(change);
         changes++;
@@ -229,7 +225,7 @@ final class FetchPage {
     for (StreamKind stream : StreamKind.values()) {
       if (reading.lineOpen(stream)) {
         Response end = unterminated(source(reading), stream);
-        if (!give(end)) {
+        if (!add(end)) {
           return false;
         }
         reading.follow(end);
@@ -240,14 +236,14 @@ final class FetchPage {
 
   /** Reads the live attempts' outputs round-robin until none has new data. */
   private void readOpen() {
-    boolean news = true;
-    while (news && !full) {
-      news = false;
+    boolean progressed = true;
+    while (progressed && !full) {
+      progressed = false;
       List<Reading> round = new ArrayList<>(open.tailMap(turn).values());
       round.addAll(open.headMap(turn).values());
       for (Reading reading : round) {
         if (!full && mayRead(reading)) {
-          news |= read(reading);
+          progressed |= read(reading);
           turn = reading.position.ordinal() + 1;
         }
       }
@@ -272,7 +268,7 @@ final class FetchPage {
   /** Adds a slice of an output to the page. Returns false if there was no new data. */
   private boolean read(Reading reading) {
     Position before = reading.position;
-    int want = Math.min(SLICE_BYTES, room.bytesMax());
+    int want = Math.min(SLICE_BYTES, options.bytesMax());
     long offset = reading.position.offset();
     List<Located> frames =
         new MissingOutput(output)
@@ -283,7 +279,7 @@ final class FetchPage {
                 offset,
                 output.read(run.id(), reading.task, reading.attempt, offset, want));
     for (Located frame : frames) {
-      if (!give(reading, frame)) {
+      if (!add(reading, frame)) {
         break;
       }
     }
@@ -291,27 +287,24 @@ final class FetchPage {
   }
 
   /** Adds the responses for one record of the output file. Returns false if not all were added. */
-  private boolean give(Reading reading, Located frame) {
+  private boolean add(Reading reading, Located frame) {
     if (skipped(reading, frame)) {
       return true;
     }
-    if (reading.lacksHead && !giveHead(reading, frame.frame())) {
+    if (reading.lacksHead && !addHead(reading, frame.frame())) {
       return false;
     }
     if (frame.frame() instanceof Frame.RowPiece piece && piece.first()) {
-      return giveLongRow(reading, piece.total(), frame.next());
+      return addLongRow(reading, piece.total(), frame.next());
     }
-    return giveFrame(reading, frame);
+    return addFrame(reading, frame);
   }
 
-  /**
-   * Skips the part of an output record that the client already received from an earlier attempt in
-   * the same pod. Returns true if the whole record was skipped.
-   */
+  /** Skips what an earlier attempt in the pod delivered. True if that is the whole frame. */
   private boolean skipped(Reading reading, Located frame) {
     boolean behind = adopted.isBehind(reading.task);
     int count = reading.position.given() == 0 ? adopted.skip(reading.task, frame.frame()) : 0;
-    reading.lacksHead |= behind && (room.repeatHeads() || room.rule().needsHeads());
+    reading.lacksHead |= behind && (options.repeatHeads() || options.rule().needsHeads());
     if (count == Integer.MAX_VALUE) {
       reading.passed(frame.next());
     } else if (count > 0) {
@@ -321,16 +314,16 @@ final class FetchPage {
   }
 
   /** Repeats the column header before the first rows that follow skipped ones. */
-  private boolean giveHead(Reading reading, Frame next) {
+  private boolean addHead(Reading reading, Frame next) {
     boolean rows =
         next instanceof Frame.Rows || (next instanceof Frame.RowPiece piece && piece.first());
     reading.lacksHead = !rows && !(next instanceof Frame.Head);
-    return !rows || head(reading).map(this::give).orElse(true);
+    return !rows || head(reading).map(this::add).orElse(true);
   }
 
-  private boolean giveLongRow(Reading reading, int total, long afterPiece) {
-    boolean fits = responses.isEmpty() || (long) bytes + total <= room.bytesMax();
-    if (!fits || total > room.longRowBytes()) {
+  private boolean addLongRow(Reading reading, int total, long afterPiece) {
+    boolean fits = responses.isEmpty() || (long) bytes + total <= options.bytesMax();
+    if (!fits || total > options.longRowBytes()) {
       longRowBytes = total;
       full = true;
       return false;
@@ -338,7 +331,7 @@ final class FetchPage {
     Optional<Located> row =
         output.joinedRow(run.id(), reading.task, reading.attempt, reading.position.offset());
     if (row.isPresent()) {
-      return giveFrame(reading, row.get());
+      return addFrame(reading, row.get());
     }
     if (reading.ended) {
       // The attempt ended before it wrote all pieces of this oversized row, so skip the row.
@@ -347,17 +340,17 @@ final class FetchPage {
     return reading.ended;
   }
 
-  private boolean giveFrame(Reading reading, Located frame) {
+  private boolean addFrame(Reading reading, Located frame) {
     int given = reading.position.given();
     Responses.Part part =
         Responses.part(
             frame.frame(),
             source(reading),
             given,
-            Math.max(0, room.bytesMax() - bytes),
-            room.rowForm());
+            Math.max(0, options.bytesMax() - bytes),
+            options.rowForm());
     for (Response response : part.responses()) {
-      if (!ReportLines.isOne(run, reading.task, response) && !give(response)) {
+      if (!ReportLines.isOne(run, reading.task, response) && !add(response)) {
         return false;
       }
       reading.given(++given);
@@ -384,10 +377,10 @@ final class FetchPage {
         .build();
   }
 
-  private boolean give(Response response) {
-    int size = room.sizing().bytes(response);
-    boolean fits = responses.isEmpty() || bytes + size <= room.bytesMax();
-    if (!fits || !room.rule().takes(response)) {
+  private boolean add(Response response) {
+    int size = options.sizing().bytes(response);
+    boolean fits = responses.isEmpty() || bytes + size <= options.bytesMax();
+    if (!fits || !options.rule().takes(response)) {
       full = true;
       return false;
     }

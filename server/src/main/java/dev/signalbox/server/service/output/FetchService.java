@@ -174,9 +174,7 @@ public final class FetchService {
     return LogReading.of(run, request, runs, output, fetching.pages());
   }
 
-  /**
-   * Sends a chunk of input to the run's task. May read a disk, or wait seconds for buffer space.
-   */
+  /** Sends a chunk to the run's task. May read a disk, or wait seconds for buffer space. */
   public InputResponse input(Caller caller, InputRequest request, Presence client)
       throws InterruptedException {
     Run run = runs.found(caller, Role.RUNNER, request.getRun());

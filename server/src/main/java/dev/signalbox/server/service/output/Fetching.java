@@ -22,10 +22,7 @@ import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 
-/**
- * Fetches pages by token, and waits for changes if asked to. Each waiting fetch holds a virtual
- * thread.
- */
+/** Fetches pages by token. Each fetch that waits for changes holds a virtual thread. */
 public final class Fetching {
   private static final Duration LONG_ROW_TIMEOUT = Duration.ofSeconds(10);
 
@@ -78,12 +75,7 @@ public final class Fetching {
     return fetch(request, client, sizing, () -> PageRule.ALL, streams);
   }
 
-  /**
-   * Fetches one page.
-   *
-   * @param rules supplies the rule for each attempt to fill the page
-   * @param turn limits how many pages are filled at the same time
-   */
+  /** Fetches one page. Each try to fill it takes a new rule and a CPU permit. */
   public FetchResponse fetch(
       FetchRequest request,
       Presence client,
@@ -198,9 +190,7 @@ public final class Fetching {
     return request.getPageBytes() == 0 ? bytesMax : Math.min(request.getPageBytes(), bytesMax);
   }
 
-  /**
-   * Appends warnings to the status message, which clients of every release show when a run ends.
-   */
+  /** Uses the status message, which clients of every release show when a run ends. */
   private JobStatus withWarnings(JobStatus status, Run run) {
     List<String> warnings = RuleWarnings.of(run, replica.levels());
     String before = status.getMessage().isEmpty() ? "" : status.getMessage() + "; ";

@@ -9,10 +9,7 @@ import dev.signalbox.server.rpc.Presence;
 import dev.signalbox.server.rpc.ServiceException;
 import dev.signalbox.server.rpc.Sizing;
 
-/**
- * Fetches a run's pages from a token until the run ends. Used by one thread, and closed after the
- * last page is sent.
- */
+/** Fetches pages until the run ends. Used by one thread; close after sending the last page. */
 public final class Following implements AutoCloseable {
   /** After this idle time an empty response is returned, so that the connection can be probed. */
   private static final long STEP_SECONDS = 15;
@@ -40,10 +37,7 @@ public final class Following implements AutoCloseable {
     return response;
   }
 
-  /**
-   * Waits for the next page. An empty page means that the wait timed out. No page follows one that
-   * is marked as the end.
-   */
+  /** Waits for the next page, which is empty on a timeout. Do not call after the end. */
   public FetchResponse next(Presence client) throws InterruptedException {
     served.served();
     served = client;

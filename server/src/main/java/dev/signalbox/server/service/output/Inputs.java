@@ -72,8 +72,8 @@ final class Inputs {
 
   private InputTaken send(RunId id, InputPart part, Presence client) throws InterruptedException {
     long deadline = System.nanoTime() + WAIT_MAX.toNanos();
-    try (Wakeups.Waiter news = replica.wakeups().listen(id)) {
-      client.wakeOnDisconnect(news);
+    try (Wakeups.Waiter waiter = replica.wakeups().listen(id)) {
+      client.wakeOnDisconnect(waiter);
       while (true) {
         Optional<Run> live = replica.live(id);
         if (live.isEmpty()) {
@@ -85,14 +85,13 @@ final class Inputs {
         if (taken.closed() || !taken.equals(part.notTaken()) || over) {
           return taken;
         }
-        news.await(RETRY_DELAY);
+        waiter.await(RETRY_DELAY);
       }
     }
   }
 
   private InputTaken sendOnce(Run run, InputPart part, long waitNs) throws InterruptedException {
-    // Send input only to an attempt that has started: one that is merely assigned may not have
-    // reached its worker yet.
+    // An attempt that is merely assigned may not have reached its worker yet.
     var attempt = run.task(0).live().filter(live -> live.startedMs() > 0);
     if (attempt.isEmpty()) {
       return part.notTaken();

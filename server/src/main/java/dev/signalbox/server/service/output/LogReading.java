@@ -112,12 +112,7 @@ public final class LogReading {
     return index;
   }
 
-  /**
-   * Returns the next chunks, and waits for them if the request follows the log. An empty list means
-   * that the wait has timed out.
-   *
-   * @return empty at the end
-   */
+  /** Returns the next chunks: empty at the end, or an empty list if a wait timed out. */
   public Optional<List<LogChunk>> next(Presence client) throws InterruptedException {
     List<LogChunk> chunks = read();
     if (!chunks.isEmpty()) {
@@ -145,10 +140,7 @@ public final class LogReading {
     }
   }
 
-  /**
-   * Throws if this server is stopping or has lost the leader, and so will see no more log lines.
-   * Ending the stream normally would tell the client that it has the whole log.
-   */
+  /** Ending the stream normally would tell the client that it has the whole log. */
   private void failIfNothingCanArrive() {
     if (runs.replica().wakeups().closed()) {
       throw new ServiceException(
@@ -160,9 +152,7 @@ public final class LogReading {
     }
   }
 
-  /**
-   * After the last chunk, adds one notice for each output whose server is unreachable or removed.
-   */
+  /** Ends with one notice for each output whose server is unreachable or removed. */
   private Optional<List<LogChunk>> end() {
     if (ended) {
       return Optional.empty();
@@ -275,10 +265,7 @@ public final class LogReading {
                           .setText(notice.text())
                           .setDroppedBytes(notice.droppedBytes()))
                   .build());
-      case Frame.Head h -> Optional.empty();
-      case Frame.Rows r -> Optional.empty();
-      case Frame.RowPiece p -> Optional.empty();
-      case Frame.StatementEnd e -> Optional.empty();
+      case Frame.Head _, Frame.Rows _, Frame.RowPiece _, Frame.StatementEnd _ -> Optional.empty();
     };
   }
 

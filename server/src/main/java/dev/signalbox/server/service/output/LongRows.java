@@ -24,10 +24,8 @@ final class LongRows {
   }
 
   /**
-   * Waits to reserve memory for a row. The memory is released once the response is sent.
-   *
-   * @param deadlineNs a time of {@link System#nanoTime}
-   * @return false if the deadline passed or the client disconnected first
+   * Waits to reserve memory for a row until its response is sent. Returns false if the deadline
+   * ({@link System#nanoTime}) passes or the client disconnects first.
    */
   synchronized boolean take(int row, Presence client, long deadlineNs) throws InterruptedException {
     while (bytes > 0 && bytes + row > bytesMax) {
@@ -37,11 +35,11 @@ final class LongRows {
       wait(POLL_MS);
     }
     bytes += row;
-    client.whenServed(() -> giveBack(row));
+    client.whenServed(() -> release(row));
     return true;
   }
 
-  private synchronized void giveBack(int row) {
+  private synchronized void release(int row) {
     bytes -= row;
     notifyAll();
   }

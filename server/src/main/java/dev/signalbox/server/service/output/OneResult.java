@@ -16,11 +16,11 @@ final class OneResult implements PageRule {
       first = belongsToResult(response) ? response : null;
       return true;
     }
-    boolean goesOn =
+    boolean continues =
         hasRows(response)
             && response.getTask().equals(first.getTask())
             && response.getAttempt() == first.getAttempt();
-    return goesOn || !(belongsToResult(response) || response.hasNotice());
+    return continues || !(belongsToResult(response) || response.hasNotice());
   }
 
   @Override

@@ -64,11 +64,7 @@ final class OutputService {
     table.streaming(OutputServiceGrpc.getExportRowsMethod(), this::exportRows);
   }
 
-  /**
-   * The attempt that a request names.
-   *
-   * @param number 0 if the task has no attempt
-   */
+  /** The attempt that a request names. Its number is 0 if the task has none. */
   private record Target(Run run, int task, int number) {
     static Target of(Run run, String task, int attempt) {
       int[] own =
@@ -104,10 +100,7 @@ final class OutputService {
     return Target.of(runs.found(caller, Role.VIEWER, run), task, attempt);
   }
 
-  /**
-   * Builds a query for the attempt's output. The run's state was read before the output is, so if
-   * it shows the attempt as ended, the query sees the complete output.
-   */
+  /** The run is read before the output, so an attempt shown as ended has complete output. */
   private QueryOutputRequest.Builder query(Target target) {
     Attempt attempt = target.attempt();
     return QueryOutputRequest.newBuilder()
@@ -244,10 +237,7 @@ final class OutputService {
     return page.toBuilder().setAttempt(target.number()).setComplete(target.ended()).build();
   }
 
-  /**
-   * Finds a SQL result in the attempt's list of results. The id encodes a file offset, and this
-   * lookup prevents a client from having arbitrary bytes parsed as a result.
-   */
+  /** The id encodes a file offset. Looking it up stops clients from parsing arbitrary bytes. */
   private Result result(Target target, String id) throws IOException {
     if (id.isEmpty()) {
       throw ApiErrors.badRequest("result is empty; pass an id from the attempt's list of results");

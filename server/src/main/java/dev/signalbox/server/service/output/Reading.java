@@ -69,7 +69,7 @@ public final class Reading implements AutoCloseable {
    *
    * @return true if there will be no more responses
    */
-  public boolean read(PageRule taker) {
+  public boolean read(PageRule rule) {
     run = runs.find(token);
     if (run.isEmpty()) {
       return true;
@@ -86,12 +86,12 @@ public final class Reading implements AutoCloseable {
                 Integer.MAX_VALUE,
                 response -> 0,
                 RowForm.MESSAGES,
-                taker,
+                rule,
                 false,
                 LONG_ROW_BYTES_MAX),
             keepsCount || token.holdsDelivered());
     if (page.longRowBytes() > 0) {
-      taker.reject(page.longRowBytes());
+      rule.reject(page.longRowBytes());
     }
     token = token.at(page.cursor());
     return page.end();

@@ -73,8 +73,7 @@ public final class Responses {
         FrameCodec.visitRows(rows.packed(), Long.MAX_VALUE, new RowMessages(out));
       }
       case Frame.RowPiece ignored -> {
-        // No response: the caller joins the pieces of an oversized row at the first piece, and
-        // sends the row whole.
+        // The caller joins the pieces at the first one, and sends the row whole.
       }
       case Frame.StatementEnd end -> {
         if (out.wants()) {

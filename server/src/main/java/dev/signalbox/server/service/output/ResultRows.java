@@ -78,11 +78,7 @@ public final class ResultRows {
     return ended;
   }
 
-  /**
-   * Reads a page.
-   *
-   * @param skip how many rows at the current offset were on earlier pages
-   */
+  /** Skips the {@code skip} rows at the current offset that were on earlier pages. */
   public RowWindow page(int skip, int rowsMax) throws IOException, InterruptedException {
     Page page = new Page(rowsMax);
     page.skip = skip;

@@ -11,11 +11,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Converts packed rows to API messages. Text and binary values may be large, so are not copied. */
 final class RowMessages implements RowVisitor {
-  private final RowSink taker;
+  private final RowSink sink;
   private Row.@Nullable Builder row;
 
-  RowMessages(RowSink taker) {
-    this.taker = taker;
+  RowMessages(RowSink sink) {
+    this.sink = sink;
   }
 
   interface RowSink {
@@ -27,13 +27,13 @@ final class RowMessages implements RowVisitor {
 
   @Override
   public void row() {
-    row = taker.wants() ? Row.newBuilder() : null;
+    row = sink.wants() ? Row.newBuilder() : null;
   }
 
   @Override
   public void rowEnd() {
     if (row != null) {
-      taker.take(row);
+      sink.take(row);
     }
   }
 

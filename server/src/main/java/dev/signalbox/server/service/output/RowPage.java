@@ -15,10 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A fetched page for a client that wants only rows.
- *
  * @param status the run's status as the reader sees it
- * @param token for the next page
- * @param end whether this is the last page
  * @param notices the server's notices before the rows
  * @param result null if the page has neither rows nor the start of a result
  */
@@ -34,8 +31,6 @@ public record RowPage(
 
   /**
    * Rows of one result.
-   *
-   * @param task the task that produced the result
    * @param database the kind of database, e.g. {@code duckdb}; empty if unknown
    * @param head the column header, even if the result began on an earlier page
    * @param rows each a single row or a packed batch
@@ -53,10 +48,7 @@ public record RowPage(
       writeArrow(out, false);
     }
 
-    /**
-     * Writes the rows as one Arrow stream. If {@code hasFallback}, the caller can use another
-     * format, so this throws instead of converting numbers to text to make them fit.
-     */
+    /** If the caller has a fallback format, throws instead of converting numbers to text. */
     void writeArrow(OutputStream out, boolean hasFallback) throws IOException, UnfitValueException {
       Typing typing = STATIC_DATABASES.contains(database) ? Typing.STATIC : Typing.DYNAMIC;
       try (ArrowStream stream = new ArrowStream(out, head.getColumnsList(), typing)) {

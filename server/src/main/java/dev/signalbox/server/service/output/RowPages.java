@@ -116,8 +116,7 @@ public final class RowPages {
   }
 
   private Head headBefore(Run run, int task, Response row, Token from) {
-    // Clients see attempts that ran in the same pod under one attempt number. Map that number back
-    // to the real attempt, and its offset, in the token's cursor.
+    // Clients see attempts that shared a pod under one number. Find the real one in the cursor.
     AdoptedOutput adopted = new AdoptedOutput(run, List.of(), from.holdsDelivered());
     int attempt = row.getAttempt();
     long offset = 0;

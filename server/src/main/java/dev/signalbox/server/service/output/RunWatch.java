@@ -54,10 +54,8 @@ final class RunWatch implements AutoCloseable {
   }
 
   /**
-   * Waits for a change. Returns early enough for the next read to renew the run's fetch lease,
-   * which shows that a client is attached.
-   *
-   * @throws ServiceException if too many readers are waiting
+   * Waits for a change, or throws if too many readers wait. Returns early enough for the next read
+   * to renew the run's fetch lease, which shows that a client is attached.
    */
   void await(Duration timeout) throws InterruptedException {
     if (waiter == null) {

@@ -32,10 +32,7 @@ final class StatementTitles {
     return titled.build();
   }
 
-  /**
-   * Returns a title for each statement of the SQL program. A run does not record its SQL dialect,
-   * so the list is empty unless all dialects that can split the program give the same statements.
-   */
+  /** A run does not record its dialect, so this is empty if dialects split it differently. */
   static List<String> of(String program) {
     if (program.length() > PROGRAM_CHARS_MAX) {
       return List.of();

@@ -56,8 +56,7 @@ public record ChangeService(ReplicatedState replica) {
           }
           heartbeatNs = System.nanoTime() + HEARTBEAT.toNanos();
         }
-        // Pause even if nothing was sent, so that frequent changes that the caller cannot see do
-        // not keep this thread busy.
+        // Always pause, or changes that the caller cannot see could keep this thread busy.
         Thread.sleep(PAUSE);
         waiter.await(Duration.ofNanos(heartbeatNs - System.nanoTime()));
         if (replica.wakeups().closed()) {
@@ -73,8 +72,7 @@ public record ChangeService(ReplicatedState replica) {
   private Changes next(Caller caller, ChangeLog.Reader reader, long after) {
     // A stream is long-lived, so catch up with the leader again for each message.
     boolean fresh = replica.barrier().await();
-    // If the client's log index is ahead of this up-to-date server, it dates from before the
-    // cluster was restored from a backup. The client must then reset.
+    // An index ahead of an up-to-date server dates from before a restore from a backup.
     boolean otherLog = fresh && after > replica.changes().index();
     ChangeLog.Slice slice = reader.after(after);
     return visible(caller, slice.changes())

@@ -56,14 +56,14 @@ record Explanations(RunFinder runs, Suspensions suspensions) {
           .setStalled(true);
     }
     for (Reason reason : replica.read(state -> reasons(caller, state, run.id()))) {
-      WhyResponse.Reason.Builder told =
+      WhyResponse.Reason.Builder message =
           answer
               .addReasonsBuilder()
               .setTask(reason.task())
               .setText(reason.text())
               .setStalled(!reason.routine());
       if (reason.untilMs() > 0) {
-        told.setUntil(RunMessages.time(reason.untilMs()));
+        message.setUntil(RunMessages.time(reason.untilMs()));
       }
     }
     return answer.build();

@@ -33,10 +33,7 @@ final class ListedRuns {
     return history;
   }
 
-  /**
-   * Loads a run, from the cache if possible. The cache may still hold runs that retention has
-   * deleted, so pass only ids from a current query.
-   */
+  /** Pass only ids from a current query: the cache may hold runs that retention has deleted. */
   Optional<Listed> find(RunId id) {
     Listed cached = finished.get().getIfPresent(id);
     if (cached != null) {

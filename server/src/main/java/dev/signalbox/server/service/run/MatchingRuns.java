@@ -46,11 +46,7 @@ final class MatchingRuns {
         .batch();
   }
 
-  /**
-   * Empty at the end, or after too many candidates that did not match.
-   *
-   * @param select converts a run that passes the filter, or rejects it
-   */
+  /** Empty at the end, or after the filter and {@code select} have rejected too many runs. */
   <T> Optional<T> next(Function<ListedRuns.Listed, Optional<T>> select) {
     while (rejected < REJECTED_MAX && hasCandidates()) {
       RunId id = candidates.remove();

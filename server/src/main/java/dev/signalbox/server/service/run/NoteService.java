@@ -66,7 +66,7 @@ public record NoteService(RunFinder runs, Proposals proposals) {
             author,
             System.currentTimeMillis(),
             text);
-    change(note);
+    OwnWrites.propose(proposals, new ChangeNote(note));
     OwnWrites.await(runs.replica());
     return message(notes().find(run.id(), id).orElse(note));
   }
@@ -91,16 +91,11 @@ public record NoteService(RunFinder runs, Proposals proposals) {
     if (!note.author().equals(Roles.author(caller, ""))) {
       Roles.require(caller, Role.EDITOR, note.job());
     }
-    change(note.deleted());
+    OwnWrites.propose(proposals, new ChangeNote(note.deleted()));
     return message(note);
   }
 
-  private void change(RunNote note) {
-    Decision decision = proposals.propose(new ChangeNote(note)).toCompletableFuture().join();
-    if (decision instanceof Decision.Rejected rejected) {
-      throw ApiErrors.rejected(rejected);
-    }
-  }
+
 
   private RunNotes notes() {
     return runs.replica().state().notes();

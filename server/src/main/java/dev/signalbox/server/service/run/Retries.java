@@ -64,10 +64,7 @@ final class Retries {
   private final JobRegistry jobs;
   private final Run before;
 
-  /**
-   * The registered job of the run being retried. Empty for an ad hoc run, or if the job was
-   * deleted.
-   */
+  /** Empty for an ad hoc run, or if the job was deleted. */
   private final Optional<RegisteredJob> registered;
 
   private final LaterRuns later;
@@ -109,11 +106,6 @@ final class Retries {
         .orElse(0);
   }
 
-  /**
-   * Builds the submission for the retry.
-   *
-   * @throws ServiceException SB-SPEC-400 if the request is invalid
-   */
   Submission submission(SubmissionRules rules) {
     return TaskSelections.checkSize(build(rules).submission());
   }
@@ -225,10 +217,7 @@ final class Retries {
             options.getDoneList());
   }
 
-  /**
-   * Finds the other retries of the same original run. If this request is a resend, the search stops
-   * at the run that it already created, so that the retry plan comes out the same.
-   */
+  /** A resent request stops at the run that it already created, so that its plan is the same. */
   private RetryFamily family(List<Run> chain) {
     String id = request.getRequestId();
     return new RetryFamily(
@@ -401,8 +390,7 @@ final class Retries {
         options.getLatest()
             ? registered.orElseThrow().latest().number()
             : before.submission().origin().version();
-    // A renamed run must not use the registered job's identity or stored values, or count as its
-    // success.
+    // A renamed run must not use the job's identity or stored values, or count as its success.
     String name = registered.map(RegisteredJob::name).orElse(before.spec().name());
     int version = request.getName().isEmpty() || request.getName().equals(name) ? own : 0;
     boolean ownAssets =
@@ -421,8 +409,7 @@ final class Retries {
     Scope scope =
         completes && before.submission().origin().scope() != Scope.PART ? Scope.REST : Scope.PART;
     List<String> names = job.tasks().stream().map(TaskSpec::name).toList();
-    // A retry of the unfinished tasks keeps the tasks that loops and nested jobs expanded into.
-    // Other kinds of retry expand them again.
+    // Only a retry of the unfinished tasks keeps the expansions of loops and nested jobs.
     Set<String> again =
         request.getUnfinished() ? Set.copyOf(names) : PartialRetry.named(before.spec(), names);
     Stream<TaskSpec> known =

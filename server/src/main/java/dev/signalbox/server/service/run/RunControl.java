@@ -63,10 +63,7 @@ public record RunControl(
             .isPresent();
   }
 
-  /**
-   * Resolves a run id, job name or run token, and checks that the caller may change that run. The
-   * state machine cannot check this, because its commands carry only the run id. May block.
-   */
+  /** Checks roles, which the state machine cannot: commands carry only the run id. May block. */
   private RunReference checked(Caller caller, String text) {
     RunReference reference = runs.reference(caller, text);
     if (!mayChangeNow(caller, reference)) {

@@ -1,5 +1,6 @@
 package dev.signalbox.server.service.run;
 
+import java.util.Set;
 import dev.signalbox.api.v1.GetRequest;
 import dev.signalbox.api.v1.ListTasksRequest;
 import dev.signalbox.api.v1.ListTasksResponse;
@@ -157,7 +158,7 @@ public record RunDetailService(RunFinder runs, RunService service, OutputSource 
 
   /** The indexes of matching tasks. Child tasks are numbered above all possible task indexes. */
   private static int[] matching(Run run, List<Task> children, ListTasksRequest request) {
-    List<TaskState> states = request.getStatesList().stream().map(RunDetailService::state).toList();
+    Set<TaskState> states = ListQueries.choices("state", request.getStatesList(), TaskState.class, TaskState::name);
     String search = request.getSearch().toLowerCase(Locale.ROOT);
     BiPredicate<String, TaskState> matches =
         (name, state) ->
@@ -177,22 +178,9 @@ public record RunDetailService(RunFinder runs, RunService service, OutputSource 
         .toArray();
   }
 
-  private static TaskState state(String text) {
-    List<String> states = Arrays.stream(TaskState.values()).map(TaskState::name).toList();
-    String word = text.toUpperCase(Locale.ROOT);
-    if (!states.contains(word)) {
-      throw ApiErrors.badRequest(
-          "state %s is not one of %s.%s"
-              .formatted(
-                  Quoting.quote(text), String.join(", ", states), Nearest.hint(word, states)));
-    }
-    return TaskState.valueOf(word);
-  }
 
-  /**
-   * Returns the task's definition as YAML. Prefers the job as it was submitted, because the run's
-   * expanded copy of a task no longer has its loop and condition.
-   */
+
+  /** Prefers the job as submitted: the run's expanded tasks have no loops and conditions. */
   private static String definition(Run run, String name) {
     JobSpec submitted = run.submission().spec();
     JobSpec job = submitted.indexOf(name) < 0 ? run.spec() : submitted;

@@ -29,11 +29,7 @@ import java.util.function.Function;
 
 /** Handles a request to run some tasks of a job with the results of an earlier run. */
 record RunFromEarlier(RunRequest request, RunFinder runs, Caller caller) {
-  /**
-   * Plans the run.
-   *
-   * @param convert gives the authorized submission of a request's whole job
-   */
+  /** {@code convert} gives the authorized submission of a request's whole job. */
   Submission submission(Function<RunRequest, Submission> convert) {
     if (request.getTasksCount() == 0) {
       throw rejected("from_run", "name the tasks to run with --task");
@@ -58,8 +54,7 @@ record RunFromEarlier(RunRequest request, RunFinder runs, Caller caller) {
     String note =
         Bounds.message(
             "(" + String.join(", ", request.getTasksList()) + " from " + earlier.id() + ")");
-    // Use Scope.PART and name no retried run, so that this run counts neither as the fix of a
-    // failed run nor as a success of the whole job.
+    // With Scope.PART and no retried run, it counts neither as a repair nor as the job's success.
     return TaskSelections.checkSize(
         planned
             .submission()

@@ -31,7 +31,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 
-/** Reads runs, live or from history. */
+/** Reads runs, live or from history. Methods may block unless they say otherwise. */
 public record RunService(
     RunFinder runs, SubmissionRules rules, ListedRuns listed, LaterRuns later) {
   public RunService(RunFinder runs, SubmissionRules rules) {
@@ -70,7 +70,6 @@ public record RunService(
         : Optional.empty();
   }
 
-  /** Returns a run's status, also for a finished run. May block on the disk or on other servers. */
   public JobStatus status(Caller caller, GetRequest request) {
     RunReference reference = runs.reference(caller, request.getRun());
     Optional<Run> run = runs.find(caller, reference);
@@ -83,7 +82,6 @@ public record RunService(
     return run.map(RunMessages::status).orElseGet(RunMessages::gone);
   }
 
-  /** What a run waits for. May read a disk or wait. */
   public WhyResponse why(Caller caller, GetRequest request) {
     return new Explanations(runs, rules.suspensions()).why(caller, request);
   }
@@ -97,7 +95,6 @@ public record RunService(
         : Optional.empty();
   }
 
-  /** Returns a run, live or finished. May block on the disk or on other servers. */
   public dev.signalbox.api.v1.Run get(Caller caller, GetRequest request) {
     Run run = runs.found(caller, Role.VIEWER, request.getRun());
     return withOutlook(RunMessages.full(run), run);
@@ -143,7 +140,6 @@ public record RunService(
             .map(found -> run.message().toBuilder().setMatchedError(found).build());
   }
 
-  /** Returns one page of the runs that match the request. May block on the disk. */
   public ListResponse list(Caller caller, ListRequest request, Sizing sizing) {
     RunFilter filter = ListQueries.filter(caller, request);
     long beforeId = ListQueries.before(request.getPageToken());

@@ -59,11 +59,7 @@ record RunWindows(
         : asked;
   }
 
-  /**
-   * Adds the time window parameters for the scheduled time in the {@code tick} parameter.
-   *
-   * @throws ServiceException SB-SPEC-400 if that is not a time, and no window is given either
-   */
+  /** Adds the window of the "tick" parameter, which must be a time unless a window is given. */
   static Map<String, String> ofNamedTick(Map<String, String> given, Schedule schedule) {
     String tick = given.get("tick");
     if (tick == null || schedule.isNone()) {

@@ -32,7 +32,7 @@ import dev.signalbox.server.service.job.Submitter;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Converts one API request to a submission, or reports all of its problems. */
+/** Converts one API request to a submission, or throws SB-SPEC-400 with all of its problems. */
 final class SpecConversion {
   private final SubmissionRules rules;
   private final List<Problem> problems = new ArrayList<>();
@@ -41,11 +41,6 @@ final class SpecConversion {
     this.rules = rules;
   }
 
-  /**
-   * Converts a request that contains a spec or a document.
-   *
-   * @throws ServiceException SB-SPEC-400 if the request is invalid
-   */
   static Submission submission(RunRequest request, Submitter from, RunWindows windows) {
     SpecConversion conversion = new SpecConversion(from.rules());
     return request.hasDocument()
@@ -53,11 +48,6 @@ final class SpecConversion {
         : conversion.ofSpec(request, from);
   }
 
-  /**
-   * Converts a request to run a registered job.
-   *
-   * @throws ServiceException SB-SPEC-400 if the request is invalid
-   */
   static Submission submission(
       RunRequest request, RegisteredJob job, SubmissionRules rules, RunWindows windows) {
     SpecConversion conversion = new SpecConversion(rules);
@@ -70,11 +60,7 @@ final class SpecConversion {
         submission.withOrigin(Origin.ofVersion(job.latest().number())), job.schedule(), windows);
   }
 
-  /**
-   * Converts a retry request, after {@link Retries} has found its job.
-   *
-   * @throws ServiceException SB-SPEC-400 if the request is invalid
-   */
+  /** Converts a retry request, after {@link Retries} has found its job. */
   static Submission retry(
       RunRequest request, dev.signalbox.core.job.JobSpec job, int priority, SubmissionRules rules) {
     SpecConversion conversion = new SpecConversion(rules);

@@ -101,9 +101,7 @@ public final class SubmitService {
     table.deferred(SignalboxGrpc.getRunManyMethod(), this::runMany);
   }
 
-  /**
-   * Submits a run. May block, unless the request only defines the job in its {@code spec} field.
-   */
+  /** May block, unless the request only defines the job in its {@code spec} field. */
   public CompletionStage<Job> run(Caller caller, RunRequest request) {
     return run(caller, request, Guard.NONE);
   }
@@ -149,22 +147,22 @@ public final class SubmitService {
     }
     rejectIfRejecting();
     awaitState(request.getRequestsList());
-    List<Submission> sound = new ArrayList<>(count);
+    List<Submission> valid = new ArrayList<>(count);
     List<CompletableFuture<RunManyResponse.Item>> items = new ArrayList<>(count);
-    List<Integer> places = new ArrayList<>(count);
+    List<Integer> indexes = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
       try {
-        sound.add(label.apply(submission(caller, request.getRequests(i))));
-        places.add(i);
+        valid.add(label.apply(submission(caller, request.getRequests(i))));
+        indexes.add(i);
         items.add(new CompletableFuture<>());
       } catch (ServiceException e) {
         items.add(CompletableFuture.completedFuture(item(e)));
       }
     }
-    List<CompletionStage<Decision>> decisions = jobs.proposals().submitAll(sound);
+    List<CompletionStage<Decision>> decisions = jobs.proposals().submitAll(valid);
     for (int i = 0; i < decisions.size(); i++) {
-      CompletableFuture<RunManyResponse.Item> item = items.get(places.get(i));
-      Submission submission = sound.get(i);
+      CompletableFuture<RunManyResponse.Item> item = items.get(indexes.get(i));
+      Submission submission = valid.get(i);
       observer
           .submitted(caller, submission, decisions.get(i))
           .thenCompose(decision -> job(submission, decision))
@@ -178,10 +176,7 @@ public final class SubmitService {
                     .build());
   }
 
-  /**
-   * Catches up with the leader if a request depends on the replicated state. The dispatcher skips
-   * this for submissions, because most contain their whole job.
-   */
+  /** The dispatcher skips the read barrier for submissions, as most contain their whole job. */
   private void awaitState(List<RunRequest> requests) {
     if (requests.stream().anyMatch(this::readsState)
         && !replica.barrier().pass(ReadBarrier.WRITE_TIMEOUT).join()) {
@@ -251,8 +246,7 @@ public final class SubmitService {
     }
     if (submission.origin().version() == 0
         && job.tasks().stream().anyMatch(task -> !task.get(TaskOption.SETS_VARS).isEmpty())) {
-      // An ad hoc job (version 0) whose tasks set variables needs the editor role. A registered job
-      // was checked when it was registered.
+      // Only for an ad hoc job (version 0). A registered job was checked at registration.
       Roles.require(caller, Role.EDITOR, job.name());
     }
     PolicyRules.requireSources(replica.state(), rules.pinning().engines(), job);
@@ -265,11 +259,7 @@ public final class SubmitService {
     return started;
   }
 
-  /**
-   * Throws if the job uses a concurrency pool that does not exist. If one seems to be missing, this
-   * blocks until the server has caught up with the leader. Jobs given in the request's {@code spec}
-   * field use no pools, so their submission never blocks here.
-   */
+  /** Blocks if a pool seems to be missing. A job in the {@code spec} field never has pools. */
   private void requirePools(Submission submission, List<String> pools) {
     if (pools.isEmpty() || JobPools.missing(replica.state(), pools).isEmpty()) {
       return;
@@ -349,10 +339,7 @@ public final class SubmitService {
         .orElseGet(() -> current ? rejection : ApiErrors.notAppliedYet());
   }
 
-  /**
-   * Responds with the run that already exists for this submission. {@code repeated} is true if the
-   * client repeated its request, and false if this server merely resent the command to the leader.
-   */
+  /** {@code repeated} is true if the client resent the request, false if this server did. */
   private CompletionStage<Job> existing(RunId id, boolean repeated) {
     Optional<Run> live = replica.live(id);
     if (live.isPresent()) {
@@ -366,8 +353,7 @@ public final class SubmitService {
           } else if (!replica.barrier().await() && runs.history().find(id).isEmpty()) {
             throw ApiErrors.notAppliedYet();
           }
-          // The returned token includes the run's Raft log index, so look the finished run up in
-          // the history. If retention has deleted it, use index 0.
+          // The token needs the run's log index. If retention has deleted the run, use 0.
           return runs.history()
               .find(id)
               .map(run -> job(run, repeated))

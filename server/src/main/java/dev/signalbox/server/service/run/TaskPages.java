@@ -22,9 +22,7 @@ final class TaskPages {
   private final int size;
   private final BitSet upstreamFailed;
 
-  /**
-   * {@code matching} has ascending task indexes, with child tasks from {@link Bounds#TASKS_MAX}.
-   */
+  /** {@code matching} has ascending task indexes; children start at {@link Bounds#TASKS_MAX}. */
   TaskPages(Run run, List<Task> children, int[] matching, int size) {
     this.run = run;
     this.children = children;
@@ -63,10 +61,7 @@ final class TaskPages {
     return page;
   }
 
-  /**
-   * Returns the first position of the page that contains the given one. Pages start at multiples of
-   * the page size, and also wherever the byte limit ends a page early.
-   */
+  /** Pages start at multiples of the page size, and wherever the byte limit ends one early. */
   private int pageStart(int position) {
     int start = position - position % size;
     for (int next = start; next <= position; next += tasks(next).size()) {

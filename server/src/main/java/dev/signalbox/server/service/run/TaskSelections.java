@@ -61,11 +61,7 @@ record TaskSelections(ReplicatedState replica, Caller caller, Role role) {
     return checkSize(PlannedRetry.withWarnings(run, plan, context().rules()));
   }
 
-  /**
-   * Plans a run with the results of earlier runs.
-   *
-   * @param owner the run or job to name in errors
-   */
+  /** Plans a run with earlier results. {@code owner} is the run or job to name in errors. */
   PlannedRetry plan(Submission next, RetryFamily family, Selection selection, String owner) {
     PlannedRetry planned =
         PlannedRetry.of(dated(next), family, selection, context(), replica.state().taskStates());

@@ -112,12 +112,12 @@ public final class DataSources {
   }
 
   /** Which kind of database a data source is, e.g. {@code duckdb}; empty if that is not known. */
-  public String kind(String kept) {
-    if (SecretSeal.isSealed(kept)) {
-      return SecretSeal.label(kept);
+  public String kind(String stored) {
+    if (SecretSeal.isSealed(stored)) {
+      return SecretSeal.label(stored);
     }
-    DataSourceConfig config = named.get(kept);
-    String url = config == null ? kept : config.url();
+    DataSourceConfig config = named.get(stored);
+    String url = config == null ? stored : config.url();
     if (url.equals(Datasource.DEFAULT)) {
       return "duckdb";
     }
@@ -125,24 +125,21 @@ public final class DataSources {
   }
 
   /** Whether the data source is a database file other than the default database. */
-  public boolean isFile(String kept) {
-    // A name with a variable could resolve to any configured data source, so treat it as a file if
-    // any of them is one.
-    return (EarlyVariables.areIn(kept) && !Datasource.isUrl(kept))
+  public boolean isFile(String stored) {
+    // A name with a variable could resolve to any configured data source.
+    return (EarlyVariables.areIn(stored) && !Datasource.isUrl(stored))
         ? named.values().stream().anyMatch(each -> Datasource.isFile(each.url()))
-        : Datasource.isFile(url(kept));
+        : Datasource.isFile(url(stored));
   }
 
   /** Resolves a data source's name or encrypted URL to a plain URL, which may have a password. */
-  public String url(String kept) {
-    DataSourceConfig config = named.get(kept);
-    String url = SecretSeal.isSealed(kept) ? seal.open(kept).orElse("") : kept;
+  public String url(String stored) {
+    DataSourceConfig config = named.get(stored);
+    String url = SecretSeal.isSealed(stored) ? seal.open(stored).orElse("") : stored;
     return config == null ? url : config.url();
   }
 
-  /**
-   * Completes the login of a task whose secrets are decrypted, or records why it cannot connect.
-   */
+  /** Completes a task's login from its decrypted secrets, or records why it cannot connect. */
   public TaskSecrets open(TaskSecrets task) {
     if (task.source().url().isEmpty()) {
       return task;
@@ -160,32 +157,32 @@ public final class DataSources {
   }
 
   private SourceLogin login(TaskSecrets task, SourceLogin source) throws IOException {
-    String kept = source.url();
+    String stored = source.url();
     if (!source.password().isEmpty()) {
       String password = task.values().get(source.password());
       return password == null
           ? source.failing(TaskSecrets.missing(task.namespace(), source.password()))
-          : source.with(kept, source.user(), password);
+          : source.with(stored, source.user(), password);
     }
-    if (SecretSeal.isSealed(kept)) {
-      return source.with(seal.open(kept).orElseThrow(DataSources::anotherKey), "", "");
+    if (SecretSeal.isSealed(stored)) {
+      return source.with(seal.open(stored).orElseThrow(DataSources::anotherKey), "", "");
     }
-    if (EarlyVariables.areIn(kept)) {
+    if (EarlyVariables.areIn(stored)) {
       throw new CodedIOException(
           ErrorCode.DATA_SOURCE_INVALID,
-          "the run has no value for a variable in " + Quoting.quote(kept));
+          "the run has no value for a variable in " + Quoting.quote(stored));
     }
-    if (!isKnown(kept)) {
+    if (!isKnown(stored)) {
       throw new CodedIOException(
-          ErrorCode.SQL_DATA_SOURCE_NOT_FOUND, missing(kept, task.namespace(), SharedValues.NONE));
+          ErrorCode.SQL_DATA_SOURCE_NOT_FOUND, missing(stored, task.namespace(), SharedValues.NONE));
     }
-    DataSourceConfig config = named.get(kept);
+    DataSourceConfig config = named.get(stored);
     return config == null
         ? source
         : source.with(
             config.url(),
             config.user(),
-            config.password().isEmpty() ? "" : password(kept, config.password()));
+            config.password().isEmpty() ? "" : password(stored, config.password()));
   }
 
   private String password(String name, String reference) throws IOException {

@@ -37,9 +37,7 @@ public final class NamespaceSecrets {
     return seal.seal(fullName, value);
   }
 
-  /**
-   * Decrypts a task's secrets. Omits those that cannot be decrypted or are in an external store.
-   */
+  /** Decrypts a task's secrets, omitting undecryptable ones and those in an external store. */
   public TaskSecrets open(TaskSecrets sealed) {
     if (sealed.values().isEmpty()) {
       return sealed;

@@ -55,10 +55,7 @@ record ImageTasks(TaskSpec task, String url, String defaultEngine) {
         : Optional.of("the image opens its own connection, on which the task's setup cannot run");
   }
 
-  /**
-   * Builds a container task that opens its own database connection. It must run on a server rather
-   * than a separate worker, because servers have the data source's credentials.
-   */
+  /** A container with its own connection. It runs on a server, which has the credentials. */
   TaskSpec connecting(ExtendedStatement.Run run, Dialect dialect) {
     List<SqlToken> tokens = SqlToken.of(run.select(), dialect);
     boolean mysql = dialect == Dialect.MYSQL || dialect == Dialect.MARIADB;
@@ -118,8 +115,7 @@ record ImageTasks(TaskSpec task, String url, String defaultEngine) {
   private TaskSpec container(ExtendedStatement.Run run, String network, List<String> labels) {
     int offset = run.image().offset();
     if (REFERENCE.matcher(run.select()).find()) {
-      // The container gets the query in an environment variable. References there are replaced as
-      // plain text, which would allow SQL injection, so reject them.
+      // The query goes into an environment variable, where references would allow SQL injection.
       throw RunProgram.rejected("the query of TO RUN cannot contain a ${…} reference", offset);
     }
     if (run.command().isEmpty()

@@ -43,11 +43,7 @@ record RunProgram(
   private static final Pattern CONTINUES = Pattern.compile(" TO | AND CHAIN ");
   private static final int HEAD_TOKENS = 8;
 
-  /**
-   * Empty for a program without TO RUN.
-   *
-   * @throws ExtendedException if an extended statement is invalid, or the program cannot be cut
-   */
+  /** Empty without TO RUN. Throws {@link ExtendedException} if invalid or not splittable. */
   static Optional<RunProgram> of(String text, Dialect dialect) {
     List<Statement> statements = Splitter.split(text, dialect).statements();
     if (statements.stream().noneMatch(each -> isRun(text, each, dialect))) {

@@ -106,8 +106,7 @@ record Payload(Webhook webhook, DeliverWebhookRequest request) {
           .map(id -> position + " " + id)
           .orElse(json);
     }
-    // Return "" for a missing id instead of failing here, because a delivery that the job's
-    // condition ignores needs no id.
+    // A missing id is no error yet: a delivery that the job's condition ignores needs none.
     return value(json, source)
         .map(TypedValue::text)
         .filter(id -> !id.isEmpty())

@@ -20,11 +20,7 @@ record SenderCheck(DeliverWebhookRequest request, Instant now) {
   private static final String KEY_PREFIX = "whsec_";
   private static final long SKEW_SECONDS_MAX = 300;
 
-  /**
-   * Accepts any one valid token or signature.
-   *
-   * @param ownHeader a further header to look in; may be empty
-   */
+  /** Accepts any one valid token or signature, also in {@code ownHeader}, which may be empty. */
   boolean knows(String secret, String ownHeader) {
     byte[] mac = sign(secret.getBytes(UTF_8), "");
     boolean valid = hasStandardSignature(secret);

@@ -44,15 +44,9 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 
-/**
- * Starts runs for webhook deliveries. Only the runs are stored, and their request ids identify
- * repeats.
- */
+/** Starts runs for webhook deliveries. Only runs are stored; request ids identify repeats. */
 public final class WebhookService {
-  /**
-   * Failed authentications are not limited, because that could lock the sender out. So a secret
-   * must resist guessing.
-   */
+  /** Must resist guessing: limiting failed authentications could lock the sender out. */
   private static final int SECRET_CHARS_MIN = 16;
 
   private enum Result {
@@ -109,8 +103,7 @@ public final class WebhookService {
                   : Result.STARTED;
       return response;
     } catch (ServiceException e) {
-      // FAILED means that the sender had passed authentication. Name "webhook" as the caller in the
-      // error, so that the audit log records the call as authenticated.
+      // FAILED implies authentication, so name a caller for the audit log.
       throw result == Result.FAILED ? e.withToken("", "webhook") : e;
     } finally {
       counts.merge(result, 1L, Long::sum);
@@ -185,10 +178,7 @@ public final class WebhookService {
         job, (_, bucket) -> bucket.take(Math.max(0, tokens), nanos.getAsLong()));
   }
 
-  /**
-   * Starts a run for each notification of the delivery. An invalid one is reported only after the
-   * valid ones have started, because a redelivery would fail on it again.
-   */
+  /** Starts all valid items before reporting an invalid one, which a redelivery cannot fix. */
   private SendEventResponse start(RegisteredJob job, Webhook webhook, List<Payload.Item> items) {
     SendEventResponse.Builder response = SendEventResponse.newBuilder();
     if (items.isEmpty()) {
@@ -247,11 +237,7 @@ public final class WebhookService {
     }
   }
 
-  /**
-   * Derives the request id that deduplicates a notification. One without a unique id gets its own
-   * prefix, but only from the feature level RUN_ADMISSION on, so that older servers derive the same
-   * id during an upgrade.
-   */
+  /** The prefix depends on the feature level, so that older servers derive the same id. */
   private String requestId(RegisteredJob job, Payload.Item item) {
     boolean byBody =
         !item.unique() && job.rules().limit(replica.levels().latest()).has(Feature.RUN_ADMISSION);
@@ -259,10 +245,7 @@ public final class WebhookService {
         + Hashes.sha256Hex((job.name() + " " + item.id()).getBytes(UTF_8));
   }
 
-  /**
-   * Adds the run that this request id already started to the response; returns false if there is
-   * none. Resubmitting instead would be rejected as a conflict if the job has changed since.
-   */
+  /** Adds the request id's run, if any. Resubmitting would conflict if the job has changed. */
   private boolean addEarlier(
       RegisteredJob job, String requestId, SendEventResponse.Builder response) {
     Submission same =

@@ -136,10 +136,7 @@ public final class ArchivedObjects {
     return Optional.empty();
   }
 
-  /**
-   * A part of an object. Its blocks are counted from its end, so that reading the end takes one
-   * request.
-   */
+  /** A part of an object. Blocks count from its end, so reading the end takes one request. */
   public ReadableFile open(Bucket.Item item, long start, long end, int blockBytes) {
     return ReadableFile.of(end - start, new Part(item.key(), start, end, blockBytes));
   }
@@ -194,8 +191,7 @@ public final class ArchivedObjects {
       try {
         return bucket().read(key, from, count);
       } catch (IOException e) {
-        // Forget the cached lookup of this object. A retry then searches the servers and the bucket
-        // again, and notices if the object was deleted.
+        // Forget the lookup, so that a retry searches again and notices a deleted object.
         connection().found().asMap().values().removeIf(item -> item.key().equals(key));
         throw e instanceof BucketException
             ? e

@@ -2,12 +2,7 @@ package dev.signalbox.server.store.archive;
 
 import java.io.IOException;
 
-/**
- * A file that is due to move to the bucket.
- *
- * @param stem its key without the version
- * @param bytes its size
- */
+/** A file that is due to move to the bucket. {@code stem} is its key without the version. */
 public record Move(String stem, long bytes, Action action) {
   /** Uploads the file if needed, deletes the local copy, and returns the bytes uploaded. */
   @FunctionalInterface

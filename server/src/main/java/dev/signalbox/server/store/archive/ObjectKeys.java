@@ -28,10 +28,7 @@ public final class ObjectKeys {
 
   private ObjectKeys() {}
 
-  /**
-   * The key prefix of an attempt's output. It includes the attempt's fencing token, because a
-   * cluster restored from a backup reuses the attempt numbers of unfinished runs.
-   */
+  /** Includes the fencing token, because a restored cluster reuses attempt numbers. */
   public static String stem(RunId run, int task, Attempt attempt) {
     return outputsFrom(attempt.endedMs())
         + "-r"
@@ -53,10 +50,7 @@ public final class ObjectKeys {
     return key.substring(0, key.lastIndexOf('.') + 1);
   }
 
-  /**
-   * The lowest key for outputs of attempts that ended at this time. Keys sort by end time, so
-   * retention can stop listing when it reaches this one.
-   */
+  /** The lowest key for this end time. Keys sort by it, so retention can stop listing there. */
   public static String outputsFrom(long endedMs) {
     return OUTPUTS + TIME.format(Instant.ofEpochMilli(endedMs));
   }

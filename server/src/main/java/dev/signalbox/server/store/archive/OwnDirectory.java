@@ -6,10 +6,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/**
- * The directory that this cluster may change. All writes and deletions pass here, with keys that
- * are relative to it.
- */
+/** The cluster's bucket directory. All writes and deletions pass here, with relative keys. */
 public record OwnDirectory(Bucket bucket, String id) {
   /** An object whose presence confirms that a server is configured with the right bucket. */
   private static final String MARKER = "/cluster";

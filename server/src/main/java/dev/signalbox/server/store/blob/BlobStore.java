@@ -36,9 +36,7 @@ public final class BlobStore {
   private final long freeBytesMin;
   private final Object[] locks = IntStream.range(0, LOCKS).mapToObj(_ -> new Object()).toArray();
 
-  /**
-   * @param freeBytesMin the disk space to leave free, so that blobs never block the Raft log
-   */
+  /** Leaves {@code freeBytesMin} of the disk free, so that blobs never block the Raft log. */
   public BlobStore(Path directory, long freeBytesMin) {
     this.directory = directory;
     this.freeBytesMin = freeBytesMin;

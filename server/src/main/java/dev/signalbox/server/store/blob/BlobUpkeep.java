@@ -104,10 +104,8 @@ public final class BlobUpkeep {
   }
 
   /**
-   * Plans the uploads to the bucket for blobs that were last used before the time.
-   *
-   * @param freshMs an object from before this time is uploaded again, because retention may be
-   *     about to delete it
+   * Plans uploads of the blobs last used before {@code beforeMs}. An object older than {@code
+   * freshMs} is uploaded again, because retention may be about to delete it.
    */
   public List<Move> due(long beforeMs, long freshMs) throws IOException {
     List<Move> moves = new ArrayList<>();
@@ -122,8 +120,7 @@ public final class BlobUpkeep {
                 stem,
                 bytes,
                 to -> {
-                  // Read the blob through Download, which verifies its hash, so that a corrupt file
-                  // never reaches the bucket.
+                  // Download verifies the hash, so a corrupt file never reaches the bucket.
                   long uploaded =
                       to.version(stem) >= Math.max(0, freshMs)
                           ? 0
@@ -140,10 +137,7 @@ public final class BlobUpkeep {
     return moves;
   }
 
-  /**
-   * Lists the blob files last used before the time, as candidates for deletion. Those still in use
-   * get a new modification time, so that {@link BlobStore#expire} skips them.
-   */
+  /** Candidates for deletion. Touches those in use, so {@link BlobStore#expire} skips them. */
   private synchronized List<Path> unused(long beforeMs, Set<Blob> retained) throws IOException {
     List<Path> candidates = store.unusedSince(beforeMs);
     // Catch up first, because a stale replica may lack a job that refers to a blob.

@@ -82,8 +82,7 @@ public final class ClusterBlobs implements BlobPort {
       try {
         return remote(collector.get(), false).write(blob, at, data);
       } catch (Unavailable e) {
-        // The server that was receiving the upload is unreachable. Receive it here instead; the
-        // offset in the response makes the client start again.
+        // Receive the upload here instead. The response's offset makes the client start again.
       }
     }
     return store.hasRoom(blob) ? writeHere(blob, at, data, true) : writeElsewhere(blob, at, data);
@@ -96,10 +95,7 @@ public final class ClusterBlobs implements BlobPort {
     return passedOn.isPresent() ? passedOn.get() : writeHere(blob, at, data, true);
   }
 
-  /**
-   * Whether the server has the blob. Returns false for an unresponsive server without waiting,
-   * because a wrong "no" only makes the client upload the blob again.
-   */
+  /** Does not wait for an unresponsive server: a wrong "no" only costs another upload. */
   private boolean holds(Member member, Blob blob) {
     try {
       return !others.channels().isSilent(member)

@@ -26,10 +26,7 @@ public final class AcceptedReplay {
 
   private AcceptedReplay() {}
 
-  /**
-   * Performs the recovery if the operator has created the {@code accept-replay} file. Call before
-   * the Raft log is opened.
-   */
+  /** Recovers if the operator has created {@link #FILE}. Call before opening the Raft log. */
   public static void resolveIfAsked(DataDir dataDir, HistoryArchive history, FeatureLevel first)
       throws IOException {
     Path request = dataDir.root().resolve(FILE);

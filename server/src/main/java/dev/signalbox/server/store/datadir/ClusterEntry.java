@@ -124,8 +124,7 @@ public record ClusterEntry(ServerConfig config, DataDir dataDir, DataFormat form
   }
 
   /**
-   * Whether this server may create a new cluster despite its {@code join} list. That requires that
-   * the list could include this server itself, and that there is no join token, which would prove
+   * Founding needs a join list that could include this server, and no join token, which would prove
    * that a cluster exists.
    */
   private boolean mayFound() {

@@ -35,19 +35,14 @@ public final class DataFormat {
     this.hadLog = has("raft/VERSION");
   }
 
-  /**
-   * Records the log's first feature level, because a joining server may replay it from the start.
-   */
+  /** Records the log's first level, because a joining server may replay it from the start. */
   void joins(int firstLevel) throws IOException {
     if (firstLevel == FeatureLevel.L1.number()) {
       dataDir.mark(STARTS_AT_LEVEL_1);
     }
   }
 
-  /**
-   * Determines the feature level at which log replay starts. Call before opening the Raft log,
-   * because that creates files that would be mistaken for signs of level 2.
-   */
+  /** Call before opening the Raft log, which creates files that look like signs of level 2. */
   public Replay replay() throws IOException {
     return new Replay(has(REPLAY_LEVEL) ? chosenLevel() : detectedLevel(), this::stop);
   }
@@ -77,8 +72,7 @@ public final class DataFormat {
     if (!neverRaised || SINCE_LEVEL_2.stream().anyMatch(this::has)) {
       return FeatureLevel.L2;
     }
-    // This file shows that release 0.2.0 opened the Raft log, but not whether it accepted any runs.
-    // The log could need feature level 1 or 2, so the operator must choose.
+    // Release 0.2.0 has opened the Raft log, but may or may not have accepted runs.
     if (has("raft/group.conf")) {
       throw unknownLevel();
     }

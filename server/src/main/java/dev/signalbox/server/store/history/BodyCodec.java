@@ -41,8 +41,7 @@ final class BodyCodec {
   }
 
   private static byte[] deflate(byte[] body) {
-    Deflater deflater = new Deflater(Deflater.BEST_SPEED, true);
-    try {
+    try (Deflater deflater = new Deflater(Deflater.BEST_SPEED, true)) {
       deflater.setInput(body);
       deflater.finish();
       ByteWriter out = new ByteWriter(body.length / 2);
@@ -52,8 +51,6 @@ final class BodyCodec {
         out.raw(chunk, 0, deflater.deflate(chunk));
       }
       return out.toByteArray();
-    } finally {
-      deflater.end();
     }
   }
 
@@ -64,8 +61,7 @@ final class BodyCodec {
     if (length < 0 || length / 1_100 > packedBytes) {
       throw new ByteReader.MalformedException("a body of " + length + " bytes");
     }
-    Inflater inflater = new Inflater(true);
-    try {
+    try (Inflater inflater = new Inflater(true)) {
       inflater.setInput(lengthAndBytes, 4, lengthAndBytes.length - 4);
       byte[] body = new byte[length];
       if (inflater.inflate(body) != length) {
@@ -74,8 +70,6 @@ final class BodyCodec {
       return body;
     } catch (DataFormatException e) {
       throw new ByteReader.MalformedException("a body that cannot be inflated");
-    } finally {
-      inflater.end();
     }
   }
 }

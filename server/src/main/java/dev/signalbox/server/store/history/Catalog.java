@@ -26,10 +26,7 @@ record Catalog(List<Sealed> sealed, long hiddenBeforeMs) {
     sealed = List.copyOf(sealed);
   }
 
-  /**
-   * Returns the end time before which a segment file's runs are hidden as expired. It always covers
-   * the runs whose output was already deleted, even if the general cutoff moves back.
-   */
+  /** A segment's cutoff. Runs with deleted output stay hidden if the general one moves back. */
   long hiddenBeforeMs(long segment) {
     for (Sealed each : sealed) {
       if (each.number() == segment) {
@@ -68,11 +65,7 @@ record Catalog(List<Sealed> sealed, long hiddenBeforeMs) {
     Disk.replace(dir.resolve(FILE), out.toByteArray());
   }
 
-  /**
-   * Reads the file.
-   *
-   * @throws MalformedException if it is damaged
-   */
+  /** Throws {@link MalformedException} if the file is damaged. */
   static Catalog read(Path dir) throws IOException {
     byte[] bytes = Files.readAllBytes(dir.resolve(FILE));
     ByteReader in = new ByteReader(bytes, 0, Math.max(0, bytes.length - 4));

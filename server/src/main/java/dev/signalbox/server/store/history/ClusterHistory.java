@@ -26,9 +26,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Function;
 
-/**
- * Finds runs on this server, and asks the others while it lacks runs that ended before it joined.
- */
+/** Finds runs on this server, and asks the others while its own history is incomplete. */
 public record ClusterHistory(RunHistory local, OtherServers others) implements RunHistory {
   private static final long TIMEOUT_MS = 3_000;
 

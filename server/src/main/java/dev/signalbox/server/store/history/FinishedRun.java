@@ -3,14 +3,9 @@ package dev.signalbox.server.store.history;
 import java.util.Arrays;
 
 /**
- * A run that has ended.
- *
- * @param id the run's unique number
+ * A run that has ended. Times are milliseconds since 1970.
  * @param name the job's name
- * @param queue the queue's name
  * @param state the ordinal of its RunState
- * @param createdMs milliseconds since 1970
- * @param endedMs milliseconds since 1970
  * @param summary extra fields for lists, encoded by the caller; small, and may be empty
  * @param body the whole run, encoded by the caller
  */

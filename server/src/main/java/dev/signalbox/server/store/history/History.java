@@ -1,5 +1,6 @@
 package dev.signalbox.server.store.history;
 
+import java.util.concurrent.CompletableFuture;
 import dev.signalbox.core.codec.ByteReader.MalformedException;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.server.raft.search.RunRow;
@@ -123,11 +124,7 @@ public final class History implements AutoCloseable {
     return writer.durableIndex();
   }
 
-  /**
-   * Waits until everything appended is synced to disk.
-   *
-   * @return false after the timeout, e.g. while the disk is full
-   */
+  /** Waits until everything appended is synced. False on a timeout or failure. */
   public boolean flush(Duration timeout) throws InterruptedException {
     if (!writer.awaitCommitted(timeout.toMillis())) {
       return false;
@@ -167,10 +164,7 @@ public final class History implements AutoCloseable {
 
   /** The number of runs, including expired ones that {@link #expire} has not processed yet. */
   public long count() {
-    long sealed = 0;
-    for (Sealed segment : segments.view().catalog().sealed()) {
-      sealed += segment.liveRuns();
-    }
+    long sealed = segments.view().catalog().sealed().stream().mapToLong(Sealed::liveRuns).sum();
     return sealed + writer.runs();
   }
 
@@ -240,11 +234,7 @@ public final class History implements AutoCloseable {
     return writer.snapshot(number -> rows(new Readers.Key(number, false)), indexes);
   }
 
-  /**
-   * Loads or builds the index of one read-only segment, so that no query has to.
-   *
-   * @return false if all were loaded already
-   */
+  /** Loads or builds one sealed segment's index ahead of queries. False if none was missing. */
   public boolean indexNext() throws IOException {
     Optional<Sealed> next = indexes.missing();
     if (next.isPresent()) {
@@ -308,12 +298,7 @@ public final class History implements AutoCloseable {
     void expired(long[] runIds) throws IOException;
   }
 
-  /**
-   * Expires runs: from now on no read shows those that ended before the given time. One call goes
-   * over a bounded number of them.
-   *
-   * @return true if there is more to do: call again
-   */
+  /** Hides the runs that ended before the time, and deletes a batch. True if more remain. */
   public boolean expire(long endedBeforeMs, ExpiryListener dropping)
       throws IOException, InterruptedException {
     expiring.lockInterruptibly();
@@ -370,8 +355,7 @@ public final class History implements AutoCloseable {
     if (ids.length > 0) {
       dropping.expired(ids);
     }
-    // Delete a fully expired segment file only while a newer one is open for writing. Otherwise the
-    // next segment could reuse its number.
+    // Delete only while a newer segment is open, or the next one could reuse this number.
     if (segment.info().ended().max() < beforeMs && view.open() >= 0) {
       segments.drop(segment.number());
       readers.retire();
@@ -382,7 +366,7 @@ public final class History implements AutoCloseable {
     return due.size() > 1;
   }
 
-  private static <T> T await(java.util.concurrent.CompletableFuture<T> future)
+  private static <T> T await(CompletableFuture<T> future)
       throws IOException, InterruptedException {
     try {
       return future.get();

@@ -44,10 +44,7 @@ public final class HistoryArchive implements Archive, AutoCloseable {
   private final History history;
   private final RetainedRuns retained;
 
-  /**
-   * Held during an expiry pass, so that {@link #restore} cannot add a run after the pass has chosen
-   * which runs to keep.
-   */
+  /** Keeps {@link #restore} from adding a run after an expiry pass has chosen which to keep. */
   private final Object expiring = new Object();
 
   private volatile RetainedSet selected = RetainedSet.NONE;
@@ -182,8 +179,7 @@ public final class HistoryArchive implements Archive, AutoCloseable {
       synchronized (expiring) {
         ended.forEach(assets::add);
         assets.flush();
-        // The main history hides runs that ended before its expiry cutoff, so put those into the
-        // separate store for runs with extended retention.
+        // The main history would hide runs that ended before its expiry cutoff.
         long beforeMs = history.hiddenBeforeMs();
         List<FinishedRun> rows = ended.stream().map(HistoryArchive::row).toList();
         retained.add(rows.stream().filter(row -> row.endedMs() < beforeMs).toList());
@@ -203,11 +199,7 @@ public final class HistoryArchive implements Archive, AutoCloseable {
     }
   }
 
-  /**
-   * Deletes runs that ended before the time, and reports them to {@code dropping}.
-   *
-   * @return true if there is more to do
-   */
+  /** Deletes and reports runs that ended before the time. Returns true if more remain. */
   public boolean expire(long endedBeforeMs, History.ExpiryListener dropping)
       throws IOException, InterruptedException {
     return expire(endedBeforeMs, Map.of(), endedBeforeMs, dropping);
@@ -230,8 +222,7 @@ public final class HistoryArchive implements Archive, AutoCloseable {
               ids ->
                   dropping.expired(
                       Arrays.stream(ids).filter(id -> !selected.contains(id)).toArray()));
-      // Expire the runs' assets (job files) last. That step first writes pending assets to disk,
-      // which may need the space that deleting runs frees.
+      // Assets come last: that step writes pending ones, and may need the space just freed.
       if (!more) {
         assets.expire(endedBeforeMs, selected.assets());
       }

@@ -1,5 +1,6 @@
 package dev.signalbox.server.store.history;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import dev.signalbox.core.backoff.Backoff;
 import dev.signalbox.server.raft.search.RunRow;
 import dev.signalbox.server.raft.search.RunSet;
@@ -127,11 +128,7 @@ final class HistoryWriter implements AutoCloseable {
     return pending;
   }
 
-  /**
-   * Takes a snapshot. The first call reads the open segment, and pauses the writer meanwhile.
-   *
-   * @param rowsOfSegment reads the open segment
-   */
+  /** The first call reads the open segment, and pauses the writer meanwhile. */
   RunSet snapshot(LongFunction<List<RunRow>> rowsOfSegment, SealedIndexes indexes) {
     while (true) {
       List<RunSet> parts;
@@ -160,8 +157,7 @@ final class HistoryWriter implements AutoCloseable {
         long number = segments.view().open();
         OpenIndex index = new OpenIndex();
         List<RunRow> rows = number < 0 ? List.of() : rowsOfSegment.apply(number);
-        // Skip runs that are still queued for writing, so that they are not counted twice. A run
-        // can be both stored and queued if a commit succeeded but reported an error.
+        // A run is both stored and queued if a commit succeeded but reported an error.
         rows.stream().filter(row -> !pending.containsKey(row.id())).forEach(index::add);
         locked(() -> openIndex = index);
       }
@@ -267,8 +263,7 @@ final class HistoryWriter implements AutoCloseable {
       writing.lock();
       try {
         written = write();
-        // Run the operations queued by call() after the write, even a failed one, so that they
-        // never complete before it.
+        // Operations from call() must not complete before the write, even a failed one.
         runTasks();
       } finally {
         writing.unlock();
@@ -472,7 +467,6 @@ final class HistoryWriter implements AutoCloseable {
     }
   }
 
-  /** Writes pending runs for at most a few seconds. The Raft log can reproduce the rest. */
   @Override
   public void close() {
     lock.lock();
@@ -482,17 +476,6 @@ final class HistoryWriter implements AutoCloseable {
     } finally {
       lock.unlock();
     }
-    boolean interrupted = false;
-    while (true) {
-      try {
-        thread.join();
-        break;
-      } catch (InterruptedException e) {
-        interrupted = true;
-      }
-    }
-    if (interrupted) {
-      Thread.currentThread().interrupt();
-    }
+    Uninterruptibles.joinUninterruptibly(thread);
   }
 }

@@ -43,11 +43,7 @@ final class OpenSegment implements AutoCloseable {
     connection.setAutoCommit(false);
   }
 
-  /**
-   * Opens or creates the file.
-   *
-   * @param indexBefore the log index after which a new file starts
-   */
+  /** Opens the file, or creates one that starts after the log index {@code indexBefore}. */
   static OpenSegment open(Path file, long number, long indexBefore)
       throws SQLException, IOException {
     Connection connection = Sqlite.writer(file);
@@ -205,8 +201,7 @@ final class OpenSegment implements AutoCloseable {
     try {
       connection.rollback();
     } catch (SQLException e) {
-      // The rollback may fail because SQLite already rolled back, as it does on a full disk. So
-      // keep the original error as the main one.
+      // SQLite may have rolled back already, as it does on a full disk.
       cause.addSuppressed(e);
     }
   }

@@ -42,11 +42,7 @@ final class Readers implements AutoCloseable {
     T from(SegmentReader reader) throws SQLException;
   }
 
-  /**
-   * Reads from one segment.
-   *
-   * @param gone the result if the segment has been deleted in the meantime
-   */
+  /** Returns {@code gone} if the segment has been deleted in the meantime. */
   <T> T read(Key key, T gone, Read<T> read) throws SQLException {
     inUse.acquireUninterruptibly();
     try {
@@ -60,7 +56,7 @@ final class Readers implements AutoCloseable {
         good = true;
         return answer;
       } finally {
-        giveBack(key, reader, good);
+        release(key, reader, good);
       }
     } finally {
       inUse.release();
@@ -88,7 +84,7 @@ final class Readers implements AutoCloseable {
     }
   }
 
-  private void giveBack(Key key, SegmentReader reader, boolean good) {
+  private void release(Key key, SegmentReader reader, boolean good) {
     SegmentReader excess = null;
     synchronized (this) {
       if (!good || closed || !current(key)) {

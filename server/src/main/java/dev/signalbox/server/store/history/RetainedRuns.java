@@ -88,10 +88,7 @@ final class RetainedRuns implements AutoCloseable {
     return file.toFile().length() > 0;
   }
 
-  /**
-   * Creates or deletes the marker file, so that it records whether the database file exists. A
-   * failure is only logged, because a server with a full disk must still start.
-   */
+  /** A failure is only logged, because a server with a full disk must still start. */
   synchronized void updateMarker() {
     try {
       if (!hasFile()) {
@@ -169,10 +166,7 @@ final class RetainedRuns implements AutoCloseable {
     return rows.isEmpty() ? 0 : hidden(history.hiddenBeforeMs()).count();
   }
 
-  /**
-   * Finds the retained runs that the history does not show. A copied run is also in the history
-   * until it expires there, and a crash can make it reappear.
-   */
+  /** A copied run is also in the history until it expires there, or reappears after a crash. */
   private synchronized Hidden hidden(long beforeMs) {
     if (hidden == null || hidden.beforeMs() != beforeMs) {
       List<RunRow> onlyHere =

@@ -45,11 +45,7 @@ final class RetainedSet {
     this.runs = runs;
   }
 
-  /**
-   * Recomputes the set, loading only runs that are not in it yet.
-   *
-   * @param jobs the retention settings by full job name
-   */
+  /** Recomputes the set from the settings by full job name, loading only new runs. */
   RetainedSet next(Archive archive, Map<String, JobRetention> jobs, long nowMs) {
     if (jobs.isEmpty()) {
       return NONE;

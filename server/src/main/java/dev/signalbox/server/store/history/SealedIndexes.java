@@ -34,10 +34,7 @@ final class SealedIndexes {
   private final LongFunction<List<RunRow>> rowsOfSegment;
   private final Map<Long, RunIndex> loaded = new ConcurrentHashMap<>();
 
-  /**
-   * Lets only one index be loaded or built at a time, because building one holds a whole segment's
-   * rows on the heap. Fair, so that queries do not starve.
-   */
+  /** Building an index holds a whole segment's rows on the heap. Fair, so no query starves. */
   private final ReentrantLock loading = new ReentrantLock(true);
 
   SealedIndexes(Segments segments, LongFunction<List<RunRow>> rowsOfSegment) {
@@ -91,8 +88,7 @@ final class SealedIndexes {
   private Optional<RunIndex> map(Sealed segment) {
     byte[] header = header(segment);
     try (FileChannel channel = FileChannel.open(file(segment))) {
-      // Verify the checksum on a temporary heap copy. Reading through the memory mapping would make
-      // the whole file resident, not just the pages that queries need.
+      // Verify a heap copy: reading through the mapping would make the whole file resident.
       byte[] bytes = Disk.read(channel, 0, (int) Math.min(channel.size(), 1 << 30));
       int end = bytes.length - Integer.BYTES;
       if (end < header.length
@@ -127,10 +123,7 @@ final class SealedIndexes {
     return map(segment).orElseGet(() -> new RunIndex(ByteBuffer.wrap(index)));
   }
 
-  /**
-   * The index file's header, which describes the segment that it was built from. The segment's
-   * number is not enough, because a data directory restored from a backup can reuse it.
-   */
+  /** Describes the whole segment, because a restored data directory can reuse its number. */
   private static byte[] header(Sealed segment) {
     ByteWriter out = new ByteWriter(256).varint(FORMAT).varint(segment.bytes());
     segment.info().write(out);

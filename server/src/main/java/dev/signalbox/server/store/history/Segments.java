@@ -1,5 +1,6 @@
 package dev.signalbox.server.store.history;
 
+import org.jspecify.annotations.Nullable;
 import dev.signalbox.core.codec.ByteReader.MalformedException;
 import dev.signalbox.server.platform.disk.Disk;
 import dev.signalbox.server.store.history.Catalog.Sealed;
@@ -25,11 +26,7 @@ final class Segments {
   private static final Logger LOG = LoggerFactory.getLogger(Segments.class);
   private static final String SUFFIX = ".db";
 
-  /**
-   * The readable segments.
-   *
-   * @param open the number of the segment being written; -1 while there is none
-   */
+  /** The readable segments. {@code open} is the number of the one being written, or -1. */
   record View(Catalog catalog, long open) {
     boolean has(long number) {
       return open == number || catalog.sealed().stream().anyMatch(each -> each.number() == number);
@@ -44,11 +41,7 @@ final class Segments {
     this.view = new View(catalog, -1);
   }
 
-  /**
-   * Finds the read-only segment files.
-   *
-   * @param damages receives a message for each missing or damaged segment, by number
-   */
+  /** Finds the sealed segments. Missing or damaged ones go into {@code damages}, by number. */
   static Segments load(Path dir, Map<Long, String> damages) throws IOException {
     List<Long> numbers = numbers(dir);
     Catalog catalog;
@@ -140,7 +133,7 @@ final class Segments {
     return last == null ? 0 : last.info().index();
   }
 
-  private @org.jspecify.annotations.Nullable Sealed lastSealed() {
+  private @Nullable Sealed lastSealed() {
     List<Sealed> sealed = view.catalog.sealed();
     return sealed.isEmpty() ? null : sealed.getLast();
   }

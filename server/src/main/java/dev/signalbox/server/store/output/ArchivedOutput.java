@@ -32,10 +32,7 @@ record ArchivedOutput(ArchivedObjects objects, Bucket.Item item) {
   /** Large enough to read the ends of the output and of both index files in one request. */
   private static final int BLOCK_BYTES = FRAME_TAIL_BYTES + 2 * TEXT_TAIL_BYTES;
 
-  /**
-   * Whether the attempt has finished output that may move to the bucket. A LOST attempt's output
-   * stays on its server, because no copy of it is known to be complete.
-   */
+  /** A LOST attempt's output stays on its server, because no copy is known to be complete. */
   static boolean mayMove(Attempt attempt) {
     return attempt.state().terminal() && attempt.state() != AttemptState.LOST && !attempt.silent();
   }
@@ -109,10 +106,7 @@ record ArchivedOutput(ArchivedObjects objects, Bucket.Item item) {
     return objects.open(item, 0, item.bytes(), BLOCK_BYTES);
   }
 
-  /**
-   * A range of the object. Its last {@code copyBytes} are read from their duplicate, which ends at
-   * {@code copyEnd}.
-   */
+  /** A range whose last {@code copyBytes} are read from a copy that ends at {@code copyEnd}. */
   private ReadableFile section(long start, long end, long copyEnd, int copyBytes) {
     ReadableFile whole = whole();
     return ReadableFile.of(

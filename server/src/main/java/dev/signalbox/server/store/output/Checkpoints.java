@@ -68,16 +68,11 @@ final class Checkpoints implements AutoCloseable {
   private int saved;
   private @Nullable Sink sink;
 
-  /** Creates an empty in-memory index for an output file. */
   Checkpoints(ReadableFile frames) {
     this.frames = frames;
   }
 
-  /**
-   * Uses the index files if they can be opened.
-   *
-   * @param base their path without the suffix
-   */
+  /** Uses the index files at this path (without suffix), if they can be opened. */
   void openForReading(Path base) {
     try {
       texts = ReadableFile.of(FileChannel.open(Path.of(base + TEXT_SUFFIX)));

@@ -53,32 +53,31 @@ public final class ClusterOutput implements OutputSource {
   private final Group group;
   private final Replica replica;
   private final OtherServers others;
+  
+  /** Outputs of attempts that ran here, and complete copies of others. */
   private final OutputStore own;
-  private final OutputStore parts;
+
+  private final OutputStore partialCopies;
   private final OutputCopies copies;
   private final KnownAttempts attempts;
   private final LocalOutputs local;
   private final OutputFinder finder;
   private final FrameReader reader;
 
-  /**
-   * @param own outputs of attempts that ran here, and complete copies of others
-   * @param parts partial copies
-   */
   public ClusterOutput(
-      Replica replica, KnownAttempts attempts, OutputStore own, OutputStore parts) {
+      Replica replica, KnownAttempts attempts, OutputStore own, OutputStore partialCopies) {
     this.others = attempts.others();
     this.self = others.self();
     this.group = others.group();
     this.replica = replica;
 
     this.own = own;
-    this.parts = parts;
+    this.partialCopies = partialCopies;
     this.attempts = attempts;
     this.local =
         new LocalOutputs(
-            own, parts, System::nanoTime, Thread.ofVirtual().name("output-index")::start);
-    this.copies = new OutputCopies(own, parts, local);
+            own, partialCopies, System::nanoTime, Thread.ofVirtual().name("output-index")::start);
+    this.copies = new OutputCopies(own, partialCopies, local);
     this.finder = new OutputFinder(replica, attempts, local, copies);
     this.reader = new FrameReader(finder::open);
   }
@@ -152,11 +151,8 @@ public final class ClusterOutput implements OutputSource {
   }
 
   /**
-   * Copies an ended attempt's output to the stream, wherever it is stored. A lost attempt's output
-   * may be incomplete.
-   *
-   * @return the size in bytes; 0 if the output is lost
-   * @throws ServiceException if the output is on a server or in a bucket that does not respond
+   * Copies an ended attempt's output, and returns its size: 0 if it is lost. A lost attempt's may
+   * be incomplete. Throws if its server or bucket does not respond.
    */
   public long copyEnded(Run run, int task, Attempt attempt, OutputStream to) throws IOException {
     Output output = new Output(run.id(), task, attempt.number());
@@ -169,11 +165,7 @@ public final class ClusterOutput implements OutputSource {
     }
   }
 
-  /**
-   * Copies the outputs of a run's ended attempts that other servers have.
-   *
-   * @throws ServiceException if one is on a server that does not answer
-   */
+  /** Copies the outputs of ended attempts here. Throws if their server does not answer. */
   public void fetchEnded(Run run) {
     for (int task = 0; task < run.tasks().size(); task++) {
       for (Attempt attempt : run.task(task).attempts()) {
@@ -187,10 +179,8 @@ public final class ClusterOutput implements OutputSource {
   }
 
   /**
-   * Wakes the readers of runs with attempts on other servers, which send no notification of new
-   * output. Called a few times a second.
-   *
-   * @return whether there may be such readers
+   * Wakes the readers of attempts on other servers, which do not announce new output. Called a few
+   * times a second. Returns whether there may be such readers.
    */
   public boolean lookAgain() {
     var awaited = replica.wakeups().awaited();
@@ -214,19 +204,17 @@ public final class ClusterOutput implements OutputSource {
   public void delete(long[] runs, long oldestLive) throws IOException {
     attempts.runs().clear();
     own.delete(runs, oldestLive);
-    parts.delete(runs, oldestLive);
+    partialCopies.delete(runs, oldestLive);
   }
 
   /**
-   * Handles another server's request to store a second copy of a finished output, by fetching its
-   * next part. This happens before the attempt's end is reported.
-   *
-   * @return whether the copy is complete
+   * Fetches the next part of a second copy, which another server requests before it reports the
+   * attempt's end. Returns whether the copy is complete.
    */
   private boolean keep(KeepOutputRequest request) throws IOException {
     Output output =
         new Output(new RunId(request.getRun()), request.getTask(), request.getAttempt());
-    long here = parts.size(output.run(), output.task(), output.attempt());
+    long here = partialCopies.size(output.run(), output.task(), output.attempt());
     OutputStore store =
         copies.fetch(
             output,
@@ -283,10 +271,7 @@ public final class ClusterOutput implements OutputSource {
                     .anyMatch(attempt -> attempt.fence() == key.fence()));
   }
 
-  /**
-   * Waits until another server has a copy of a complete output, or the attempt is lost. The copy
-   * lets the output survive the loss of one machine.
-   */
+  /** Waits for a second copy, which survives the loss of a machine, or for the attempt's end. */
   public void copyElsewhere(AttemptKey key, long size) throws InterruptedException {
     for (boolean first = true; !tryToCopy(key, size); first = false) {
       if (first) {
@@ -296,10 +281,7 @@ public final class ClusterOutput implements OutputSource {
     }
   }
 
-  /**
-   * Reads output to embed in a copy request. Empty on failure: the other server then requests it
-   * and gets the error.
-   */
+  /** Empty on failure: the other server then requests the output, and gets the error. */
   private ByteString inline(AttemptKey key, int task) {
     try {
       return UnsafeByteOperations.unsafeWrap(

@@ -35,11 +35,7 @@ final class ClusterQueries implements OutputQueries {
     void copy(Output output, long until);
   }
 
-  /**
-   * This server's outputs.
-   *
-   * @param own complete outputs, and those being written on this server
-   */
+  /** This server's outputs. {@code own} has the complete ones, and those being written here. */
   record Here(OutputStore own, LocalOutputs outputs, Copier copier) {}
 
   private final OtherServers others;
@@ -172,8 +168,7 @@ final class ClusterQueries implements OutputQueries {
       throws IOException {
     RunId run = new RunId(request.getRun());
     QueryOutputRequest.Builder partial = request.toBuilder().setPartial(true);
-    // A worker that is not a server may have sent its output to any server, so any unreachable
-    // server could have the rest.
+    // A separate worker may have sent the rest of its output to any server.
     boolean separateWorker = others.group().members().find(request.getWorker()).isEmpty();
     if (search.workerUnreachable || (search.unreachable && separateWorker)) {
       partial.setNotice(OutputSource.MORE_ELSEWHERE);

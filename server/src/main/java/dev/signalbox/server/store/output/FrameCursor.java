@@ -22,10 +22,7 @@ public final class FrameCursor {
   /** Enough of a record's body to read its row count, or its offset within an oversized row. */
   private static final int PEEK_BYTES = 10;
 
-  /**
-   * The read-ahead after skipping a record's body. It is small, because the next record's body will
-   * probably be skipped too.
-   */
+  /** The read-ahead after skipping a body. The next body will probably be skipped too. */
   private static final int SHORT_READ_AHEAD_BYTES = 64;
 
   private final Source source;
@@ -108,11 +105,7 @@ public final class FrameCursor {
     return kind;
   }
 
-  /**
-   * Decodes the current frame.
-   *
-   * @throws MalformedException if it is damaged
-   */
+  /** Decodes the current frame, or throws {@link MalformedException} if it is damaged. */
   public Frame frame() throws IOException {
     int length = (int) (end - offset);
     int at = load(offset, length);

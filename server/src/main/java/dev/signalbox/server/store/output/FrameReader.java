@@ -48,8 +48,7 @@ final class FrameReader {
           try {
             return LongRow.read(file, offset);
           } catch (MalformedException e) {
-            // Replace the damaged row's first piece with a notice. Its other pieces need no
-            // skipping, because readers ignore pieces that do not start a row.
+            // Replace only the first piece: readers ignore pieces that do not start a row.
             long next = OutputStore.page(file, offset, 1).getFirst().next();
             String damage =
                 ErrorCode.OUTPUT_LOST.message("a row is damaged and lost: " + e.getMessage());

@@ -6,15 +6,9 @@ import java.io.IOException;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/**
- * An output as it was at one moment, with an index that covers all of it. Reading can start at any
- * position. Used by one thread.
- */
+/** A fully indexed snapshot of an output, readable from any position. Used by one thread. */
 final class IndexedOutput {
-  /**
-   * The minimum number of output bytes between two index checkpoints. A checkpoint always lies
-   * between two records of the output file.
-   */
+  /** The minimum distance between two checkpoints, which always lie at frame boundaries. */
   static final int STRIDE_BYTES = 128 * 1024;
 
   private static final int READ_AHEAD_BYTES = 16 * 1024;
@@ -31,11 +25,7 @@ final class IndexedOutput {
   private String finalNotice;
   private boolean finished;
 
-  /**
-   * Adds the checkpoints that are missing.
-   *
-   * @param countedBytesMax if more bytes than this are unindexed, their lines are not numbered
-   */
+  /** Adds missing checkpoints. Over {@code countedBytesMax} unindexed, lines get no numbers. */
   IndexedOutput(ReadableFile frames, Checkpoints checkpoints, long countedBytesMax)
       throws IOException {
     this.source = frames::fill;

@@ -68,10 +68,7 @@ public final class KnownAttempts {
         : archive.find(stem.get()).map(item -> new ArchivedOutput(archive, item));
   }
 
-  /**
-   * The notice for a lost attempt whose server has left the cluster, if no other server has its
-   * complete output.
-   */
+  /** The notice for a lost attempt whose server has left the cluster. */
   Optional<String> lostWithServer(Output output) {
     return find(output)
         .filter(

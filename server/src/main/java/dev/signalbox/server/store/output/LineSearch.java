@@ -28,9 +28,7 @@ public final class LineSearch {
   private final boolean withoutReports;
   private final @Nullable Pattern expression;
 
-  /**
-   * @throws IllegalArgumentException with a message for the user, if the search is invalid
-   */
+  /** An invalid search throws {@link IllegalArgumentException} with a message for the user. */
   public LineSearch(ReadLogRequest request) {
     String search = request.getSearch();
     if (search.length() > SEARCH_CHARS_MAX) {

@@ -212,8 +212,7 @@ final class LineSplitter {
       if (!line(stream, body.range(at, lineFeed), base, lineFeed < body.to(), sink)) {
         return false;
       }
-      // Lines that the sink does not want are just counted in bulk. The chunk's first line must be
-      // processed normally first, because it may continue a line from an earlier chunk.
+      // Count unwanted lines in bulk, except the first, which may continue an earlier frame's.
       boolean skip = at == body.from() && lineFeed < firstWanted;
       at = skip ? count(stream, body.range(lineFeed + 1, firstWanted), base) : lineFeed + 1;
     }

@@ -110,9 +110,7 @@ public final class LocalOutputs {
     }
   }
 
-  /**
-   * @param unindexed receives the output's size if much of it has no index
-   */
+  /** {@code unindexed} receives the output's size if much of it has no index. */
   private QueryOutputResponse answer(
       QueryOutputRequest request, ReadableFile frames, Index index, LongConsumer unindexed)
       throws IOException {

@@ -41,10 +41,7 @@ final class LogWindows {
   private final BooleanSupplier outOfTime;
   private final int limit;
 
-  /**
-   * @param request a validated request
-   * @param outOfTime checked after each range
-   */
+  /** Takes a validated request, and checks {@code outOfTime} after each range. */
   LogWindows(IndexedOutput output, ReadLogRequest request, BooleanSupplier outOfTime) {
     this.output = output;
     this.request = request;
@@ -144,8 +141,7 @@ final class LogWindows {
         return new Window(lines, lines.getFirst().piece().position(), before);
       }
       at = start == 0 ? 0 : output.skipBackwards(start, tracks);
-      // A search stops as soon as it has enough lines. A plain read goes on to find one more, which
-      // cheaply shows whether earlier lines exist.
+      // Unlike a search, a plain read looks for one more line, to show if earlier ones exist.
       if ((lines.size() == count && !search.isEmpty()) || mustStop(lines)) {
         break;
       }
@@ -221,8 +217,7 @@ final class LogWindows {
       if (piece.position() >= end) {
         return false;
       }
-      // A notice at the end of the output says that part of the log is missing. Return it even if
-      // it does not match the search or the requested streams.
+      // A final notice says that part of the log is missing, so no filter may hide it.
       boolean reportsLoss =
           piece.position() >= output.end().offset() && piece.track() == Track.NOTICE;
       if (!reportsLoss && !(tracks.contains(piece.track()) && search.matches(piece.text()))) {

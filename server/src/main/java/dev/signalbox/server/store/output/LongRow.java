@@ -17,18 +17,14 @@ final class LongRow {
   private final ReadableFile file;
   private final long size;
   private byte[] packed = {};
-  private int got;
+  private int filled;
 
   private LongRow(ReadableFile file) throws IOException {
     this.file = file;
     this.size = file.size();
   }
 
-  /**
-   * @param offset the offset of the first piece
-   * @return the row; empty while it is incomplete
-   * @throws MalformedException if the pieces do not form a row
-   */
+  /** Reads from the first piece. Empty while incomplete; throws if the pieces form no row. */
   static Optional<Located> read(ReadableFile file, long offset) throws IOException {
     return new LongRow(file).join(offset);
   }
@@ -50,30 +46,27 @@ final class LongRow {
       // Do not advance past other output between the row's pieces: the caller must still read it.
       next = isPiece && next == at ? end : next;
       at = end;
-    } while (got < packed.length);
+    } while (filled < packed.length);
     return Optional.of(new Located(FrameCodec.rows(packed), next));
   }
 
-  /**
-   * Appends one piece to the row. Returns false if the file does not contain the whole row yet.
-   * That is usually known at the first piece, which states the row's total size.
-   */
+  /** Appends one piece. Returns false if the file does not contain the whole row yet. */
   private boolean take(ByteReader beginning, long at, long end) throws IOException {
     int place = beginning.count(FrameCodec.ROW_BYTES_MAX);
     int total = beginning.count(FrameCodec.ROW_BYTES_MAX);
-    if (place == 0 && got == 0) {
+    if (place == 0 && filled == 0) {
       if (size - at < total) {
         return false;
       }
       packed = new byte[total];
     }
     int count = (int) (end - at - beginning.position());
-    if (place != got || total != packed.length || count < 1 || count > total - got) {
+    if (place != filled || total != packed.length || count < 1 || count > total - filled) {
       throw new MalformedException("a piece of another row");
     }
-    ByteBuffer into = ByteBuffer.wrap(packed, got, count);
+    ByteBuffer into = ByteBuffer.wrap(packed, filled, count);
     file.fill(at + beginning.position(), into);
-    got += count;
+    filled += count;
     return !into.hasRemaining();
   }
 }

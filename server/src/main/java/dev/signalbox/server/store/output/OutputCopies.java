@@ -56,11 +56,7 @@ final class OutputCopies {
     }
   }
 
-  /**
-   * A chunk of output read from another server.
-   *
-   * @param whole whether this chunk ends the output
-   */
+  /** A chunk read from another server. {@code whole} means that it ends the output. */
   record Piece(byte[] data, boolean whole) {}
 
   /** Reads output from another server. */
@@ -69,11 +65,7 @@ final class OutputCopies {
     Piece read(long offset, int bytesMax) throws IOException;
   }
 
-  /**
-   * Copies the available output from the source, up to an offset.
-   *
-   * @return the store that has the copy
-   */
+  /** Copies the available output up to an offset, and returns the store that has the copy. */
   OutputStore fetch(Output output, long until, Source source) throws IOException {
     synchronized (lock(output)) {
       // Another thread may have completed the copy in the meantime.
@@ -81,8 +73,7 @@ final class OutputCopies {
       if (size >= 0) {
         return own;
       }
-      // Fetch the first chunk before creating the local file. The read throws if the output has
-      // moved to the bucket, and that must not leave an empty file behind.
+      // Read first: this throws if the output has moved, and must leave no empty file behind.
       Piece piece =
           source.read(
               Math.max(0, parts.size(output.run(), output.task(), output.attempt())), PIECE_BYTES);
@@ -121,12 +112,7 @@ final class OutputCopies {
     }
   }
 
-  /**
-   * Appends data from a worker, unless that would leave a gap.
-   *
-   * @param last whether the data ends the output
-   * @return the stored size in bytes
-   */
+  /** Appends a worker's data, unless that would leave a gap. Returns the stored size. */
   long append(Output output, long offset, byte[] data, boolean last) throws IOException {
     synchronized (lock(output)) {
       long whole = own.size(output.run(), output.task(), output.attempt());
@@ -141,7 +127,6 @@ final class OutputCopies {
         if (size < offset || size > offset + data.length) {
           return size;
         }
-        // Skip the bytes that are already stored.
         size = Disk.append(out, data, (int) (size - offset));
         grown(output, size);
         if (!last) {

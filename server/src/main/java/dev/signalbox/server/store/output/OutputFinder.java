@@ -68,10 +68,7 @@ final class OutputFinder {
     }
   }
 
-  /**
-   * Opens an output, wherever it is stored; empty if there is none. Returns an open file instead of
-   * a path, because the file may be moved or deleted at any time.
-   */
+  /** Returns an open file, not a path, because it may be moved or deleted at any time. */
   Optional<ReadableFile> open(Output output, long until) throws IOException {
     Optional<ReadableFile> here = own.open(output);
     if (here.isPresent() || (others.isEmpty() && parts.isEmpty() && !attempts.archive().isUsed())) {
@@ -140,10 +137,7 @@ final class OutputFinder {
         ErrorCode.OUTPUT_UNAVAILABLE, "this server is catching up with " + run + "; fetch again");
   }
 
-  /**
-   * Whether more output may be on an unreachable server. False for output that may be archived,
-   * because reading that either reaches the end or fails.
-   */
+  /** False for output that may be archived: reading that either reaches the end or fails. */
   boolean isAway(Output output) {
     return own.size(output.run(), output.task(), output.attempt()) < 0
         && attempts
@@ -195,8 +189,7 @@ final class OutputFinder {
       return replies.result().get();
     }
     if (!attempt.state().terminal() || attempt.state() == AttemptState.LOST) {
-      // No server returned more data. For a running or lost attempt that is not an error: more may
-      // appear when its server is back, but readers should not have to wait for that.
+      // More may appear when the attempt's server is back, but readers should not wait for it.
       return new Piece(new byte[0], false);
     }
     throw new NotOnServers(replies.failures().isEmpty());
@@ -213,8 +206,7 @@ final class OutputFinder {
     if (here.isEmpty() && (!ranHere || known.filter(attempts::mayHaveMoved).isPresent())) {
       return part(request);
     }
-    // If this server does not know the attempt yet, it may still be running, so do not report its
-    // output as complete.
+    // An attempt that this server does not know yet may still be running.
     boolean ended = known.filter(a -> !ranHere || a.state().terminal()).isPresent();
     try (ReadableFile file = here.orElseGet(ReadableFile::empty)) {
       byte[] data = file.readAtMost(request.getOffset(), request.getBytesMax());

@@ -16,10 +16,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/**
- * Moves this server's output files to the bucket. It keeps no queue: any file that is still on disk
- * has yet to be moved.
- */
+/** Moves this server's output files to the bucket. The files on disk are its only queue. */
 public final class OutputMover {
   private final OutputStore own;
   private final OutputStore parts;
@@ -59,10 +56,7 @@ public final class OutputMover {
     return moves;
   }
 
-  /**
-   * Uploads the output, and deletes the local files. Skips the upload if the bucket's copy is at
-   * least as long. That copy can be shorter if it came from a file truncated by a power loss.
-   */
+  /** Uploads again if the bucket's copy is shorter, as after a truncation by a power loss. */
   private long move(Output output, String stem, OwnDirectory to) throws IOException {
     long archivedBytes = to.version(stem);
     long uploaded = 0;

@@ -8,10 +8,6 @@ import java.io.IOException;
 /** Answers a query about an output on the server that has the file, without copying the file. */
 @FunctionalInterface
 public interface OutputQueries {
-  /**
-   * May read a disk, and wait for another server.
-   *
-   * @throws ServiceException if the attempt has ended, and its output is unreachable
-   */
+  /** May block. Throws if the attempt has ended, and its output is unreachable. */
   QueryOutputResponse query(QueryOutputRequest request) throws IOException;
 }

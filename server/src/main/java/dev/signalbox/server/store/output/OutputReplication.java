@@ -15,10 +15,7 @@ public record OutputReplication(OtherServers others, ClusterOutput outputs, Exec
     outputs.grown(key, bytes);
   }
 
-  /**
-   * Completes once a second server has the output. If this server stops first, the stage never
-   * completes; the copy and the report of the attempt's end are repeated after the restart.
-   */
+  /** Never completes if this server stops first. The copy is repeated after the restart. */
   @Override
   public CompletionStage<Void> copied(AttemptKey key, long bytes) {
     grown(key, bytes);

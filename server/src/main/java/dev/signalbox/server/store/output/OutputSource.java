@@ -25,10 +25,8 @@ public interface OutputSource {
   List<Located> read(RunId run, int task, int attempt, long offset, int bytesMax);
 
   /**
-   * Joins the pieces of a long row into one {@link Frame.Rows}; empty while the row is incomplete.
-   * Later reads may return pieces of the same row, which the caller should ignore.
-   *
-   * @param offset the offset of the first piece
+   * Joins the pieces of a long row, from the first, into one {@link Frame.Rows}; empty while it is
+   * incomplete. The caller should ignore pieces of the same row in later reads.
    */
   Optional<Located> joinedRow(RunId run, int task, int attempt, long offset);
 
@@ -40,10 +38,7 @@ public interface OutputSource {
     throw new UnsupportedOperationException("this output can only be read in order");
   }
 
-  /**
-   * Whether the run's attempts record that they produced no output. Only then does a missing output
-   * file prove that output was lost.
-   */
+  /** Whether attempts record having no output. Only then does a missing file prove a loss. */
   default boolean recordsSilence(RunId run) {
     return true;
   }

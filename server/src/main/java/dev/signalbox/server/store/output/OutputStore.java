@@ -53,8 +53,8 @@ public final class OutputStore implements OutputSource {
   /** Stores outputs under the directory, which is created on demand. */
   public OutputStore(Path dir) {
     this.dir = dir;
-    String[] there = dir.toFile().list();
-    this.used = there != null && there.length > 0;
+    String[] entries = dir.toFile().list();
+    this.used = entries != null && entries.length > 0;
   }
 
   /** Whether the store was empty at startup and has not been used since. Does no I/O. */
@@ -62,11 +62,7 @@ public final class OutputStore implements OutputSource {
     return !used;
   }
 
-  /**
-   * Returns the path of an attempt's output file, and creates its directory.
-   *
-   * @param task the task's index
-   */
+  /** Returns the path of an attempt's output file, and creates its directory. */
   public Path file(RunId run, int task, int attempt) throws IOException {
     long group = group(run.value());
     used = true;
@@ -136,13 +132,7 @@ public final class OutputStore implements OutputSource {
     return reader.head(new Output(run, task, attempt), offset);
   }
 
-  /**
-   * Reads complete frames from an offset. A missing file is empty. Damage ends the list with a
-   * notice.
-   *
-   * @param offset a frame boundary
-   * @param bytesMax the size limit, capped at 4 MiB; the first frame may exceed it
-   */
+  /** Like {@link OutputSource#read}, with the limit capped at 4 MiB. A missing file is empty. */
   static List<Located> page(Path file, long offset, int bytesMax) throws IOException {
     try (ReadableFile frames = ReadableFile.open(file).orElseGet(ReadableFile::empty)) {
       return page(frames, offset, bytesMax);

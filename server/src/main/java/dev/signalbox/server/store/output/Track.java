@@ -1,8 +1,6 @@
 package dev.signalbox.server.store.output;
 
-/**
- * The kinds of items in an output that readers can select. Ordinals are part of the index format.
- */
+/** The kinds of items that readers can select. Ordinals are part of the index format. */
 enum Track {
   STDOUT,
   STDERR,

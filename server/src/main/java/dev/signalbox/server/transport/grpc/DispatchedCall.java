@@ -94,8 +94,7 @@ final class DispatchedCall<A, B> extends SimpleForwardingServerCall<A, B> {
       return;
     }
     closed = true;
-    // If this server's state may be behind the leader's, flag errors as stale too, because even
-    // "not found" can be out of date.
+    // Flag errors as stale too, because even "not found" can be out of date.
     if (!headersSent && call.stale()) {
       if (status.getCode() == Status.Code.NOT_FOUND) {
         sendHeaders(new Metadata());

@@ -34,11 +34,7 @@ import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Serves all registered RPCs over gRPC. Every call passes through the dispatcher.
- *
- * @param blocking the executor for blocking calls
- */
+/** Serves all registered RPCs over gRPC. Every call passes through the dispatcher. */
 record GrpcBinding(Dispatcher dispatcher, Executor blocking) {
   /** The table's entries, grouped by service as reflection needs them. */
   List<ServerServiceDefinition> services(OperationTable table) {

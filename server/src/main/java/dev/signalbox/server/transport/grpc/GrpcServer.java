@@ -58,13 +58,7 @@ public final class GrpcServer implements AutoCloseable {
     this.loops = loops;
   }
 
-  /**
-   * Starts listening. The health status is NOT_SERVING until {@link #serving}.
-   *
-   * @param api called once, as late as possible
-   * @param blocking the executor for blocking work, such as one virtual thread per task
-   * @throws IOException if the address cannot be bound
-   */
+  /** Reports NOT_SERVING until {@link #serving}. Calls {@code api} once, as late as possible. */
   public static GrpcServer start(
       Binding binding, Supplier<Api> api, Dispatcher dispatcher, Executor blocking)
       throws IOException {

@@ -13,8 +13,7 @@ final class HeldCall<A> extends ServerCall.Listener<A> {
   private ServerCall.@Nullable Listener<A> handler;
 
   void begin(Supplier<ServerCall.Listener<A>> start) {
-    // Events that arrive during start.get(), such as the first message, are queued and replayed
-    // below.
+    // Events that arrive during start.get() are queued too.
     ServerCall.Listener<A> started = start.get();
     synchronized (this) {
       for (var event = early.poll(); event != null; event = early.poll()) {

@@ -22,14 +22,12 @@ final class Statuses {
       return e.getStatus();
     }
     if (failure instanceof ProgramEnded e) {
-      // The program failed or was cancelled, and retrying the call would not change that. Use a
-      // status that clients do not retry automatically.
+      // A retry would not help, so use a status that clients do not retry automatically.
       Status status = e.cancelled() ? Status.CANCELLED : Status.FAILED_PRECONDITION;
       return status.withDescription(cut(String.valueOf(e.getMessage())));
     }
     ServiceException e = ApiErrors.from(failure);
-    // Attach the exception for the dispatcher, which reads it when the call closes. gRPC does not
-    // send a status's cause to the client.
+    // The cause is for the dispatcher. gRPC does not send it to the client.
     return ServiceException.grpc(e.status())
         .toStatus()
         .withDescription(cut(String.valueOf(e.getMessage())))

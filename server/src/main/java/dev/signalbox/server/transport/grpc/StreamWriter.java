@@ -5,10 +5,7 @@ import dev.signalbox.server.rpc.Presence;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 
-/**
- * Writes a response stream with backpressure: only the connection itself buffers messages. Used by
- * one writer thread.
- */
+/** Writes a response stream from one thread, with backpressure and no buffer of its own. */
 final class StreamWriter<T> implements Handler.Sink<T> {
   private final ServerCallStreamObserver<T> call;
   private final Presence client = new Presence();

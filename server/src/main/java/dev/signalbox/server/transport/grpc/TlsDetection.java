@@ -70,8 +70,7 @@ record TlsDetection(ServerTls tls) implements InternalProtocolNegotiator.Protoco
     public void channelRead(ChannelHandlerContext context, Object message) {
       ByteBuf bytes = (ByteBuf) message;
       if (bytes.isReadable()) {
-        // If TLS is off, answer even a TLS handshake in plaintext, so that the client can tell that
-        // this server does not use TLS.
+        // If TLS is off, answer a handshake in plaintext, so that the client can tell.
         if (bytes.getByte(bytes.readerIndex()) == TLS_HANDSHAKE && tls.isOn()) {
           context.pipeline().addAfter(context.name(), null, new ServerName(grpc, start));
         } else {

@@ -1,5 +1,9 @@
 package dev.signalbox.server.transport.http;
 
+import java.io.IOException;
+import java.io.ByteArrayOutputStream;
+import java.io.UncheckedIOException;
+import java.util.zip.GZIPOutputStream;
 import com.google.protobuf.MessageOrBuilder;
 import dev.signalbox.api.v1.Error;
 import dev.signalbox.core.error.ErrorCode;
@@ -71,7 +75,7 @@ final class Answers {
         .getBytes(StandardCharsets.US_ASCII);
   }
 
-  /** Sets the headers that disable caching, MIME sniffing and framing on every response. */
+  /** Sets the headers that disable caching, MIME sniffing and framing. */
   void guard(Exchange response) {
     response.setHeader("Cache-Control", "no-store");
     response.setHeader("X-Content-Type-Options", "nosniff");
@@ -98,5 +102,15 @@ final class Answers {
     response.getHeaders().put("Content-Type", JSON).put("Cache-Control", "no-store");
     Content.Sink.write(response, true, json(error), callback);
     return true;
+  }
+
+  static byte[] gzip(byte[] plain) {
+    ByteArrayOutputStream compressed = new ByteArrayOutputStream();
+    try (GZIPOutputStream out = new GZIPOutputStream(compressed)) {
+      out.write(plain);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return compressed.toByteArray();
   }
 }

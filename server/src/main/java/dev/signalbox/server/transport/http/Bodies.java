@@ -82,8 +82,8 @@ final class Bodies {
     if (request.contentLength() > bytesMax) {
       throw tooLarge();
     }
-    try (InboundBytes.Request coming = inbound.begin()) {
-      byte[] bytes = request.hasBody() ? bytes(request, coming) : new byte[0];
+    try (InboundBytes.Request budget = inbound.begin()) {
+      byte[] bytes = request.hasBody() ? bytes(request, budget) : new byte[0];
       if (bytes.length > bytesMax) {
         throw tooLarge();
       }
@@ -106,9 +106,9 @@ final class Bodies {
   }
 
   /** Leaves the stream open, because closing it would keep reading past malformed data. */
-  private byte[] bytes(Exchange request, InboundBytes.Request coming) {
+  private byte[] bytes(Exchange request, InboundBytes.Request budget) {
     try {
-      return new Counted(request.body(), coming).readNBytes(bytesMax + 1);
+      return new Counted(request.body(), budget).readNBytes(bytesMax + 1);
     } catch (ServiceException e) {
       throw e;
     } catch (IOException | RuntimeException e) {
@@ -117,17 +117,17 @@ final class Bodies {
   }
 
   private static final class Counted extends FilterInputStream {
-    private final InboundBytes.Request coming;
+    private final InboundBytes.Request budget;
 
-    Counted(InputStream body, InboundBytes.Request coming) {
+    Counted(InputStream body, InboundBytes.Request budget) {
       super(body);
-      this.coming = coming;
+      this.budget = budget;
     }
 
     @Override
     public int read(byte[] into, int offset, int length) throws IOException {
       int count = super.read(into, offset, length);
-      coming.received(Math.max(0, count));
+      budget.received(Math.max(0, count));
       return count;
     }
   }

@@ -44,9 +44,7 @@ record BrowserLogins(Answers answers) {
         : value;
   }
 
-  /**
-   * Whether the request authenticates with the session cookie, which browsers add automatically.
-   */
+  /** Whether the request relies on the session cookie, which browsers add automatically. */
   static boolean usesCookie(Exchange exchange) {
     return cookie(exchange, SESSION).isPresent() && exchange.header("Authorization").isEmpty();
   }
@@ -90,8 +88,7 @@ record BrowserLogins(Answers answers) {
       if (usesCookie(exchange)) {
         throw invalid("a login needs the header \"Authorization: Bearer TOKEN\"");
       }
-      // Check for HTTPS in the Origin header, not on this connection, because a proxy may have
-      // terminated TLS.
+      // Check Origin instead of this connection, because a proxy may have terminated TLS.
       if (call.caller().kind() == Caller.Kind.USER
           && exchange.header("Origin").filter(INSECURE_ORIGIN.asMatchPredicate()).isPresent()) {
         throw invalid("a browser can log in only over HTTPS; open this page with https://");

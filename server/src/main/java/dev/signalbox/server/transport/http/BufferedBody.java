@@ -6,10 +6,7 @@ import java.io.OutputStream;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Buffers a response body, so that an error can still replace it. Switches to streaming only if the
- * body exceeds the buffer.
- */
+/** Buffers a response body, so that an error can still replace it. Streams it if too large. */
 final class BufferedBody extends OutputStream {
   private static final int HELD_BYTES_MAX = 24 * 1024 * 1024;
 
@@ -19,9 +16,7 @@ final class BufferedBody extends OutputStream {
   private final Supplier<OutputStream> begin;
   private @Nullable OutputStream out;
 
-  /**
-   * @param begin sends the response headers and returns the body's stream
-   */
+  /** {@code begin} sends the response headers and returns the body's stream. */
   BufferedBody(Supplier<OutputStream> begin) {
     this.begin = begin;
   }

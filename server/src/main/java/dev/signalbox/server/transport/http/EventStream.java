@@ -32,11 +32,8 @@ final class EventStream {
 
   /**
    * Sends all pages until the run ends. An error before the first page is an HTTP error, and a
-   * later one is an event.
-   *
-   * @param printed measures the size of the pages
-   * @param resumed whether the client is reconnecting; if the run has ended and nothing is new, the
-   *     response makes it stop
+   * later one is an event. A reconnecting ({@code resumed}) client that has everything is told to
+   * stop.
    */
   void send(Exchange response, Following following, PrintedPage printed, boolean resumed)
       throws IOException, InterruptedException {

@@ -29,10 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /** One request and its response, with blocking I/O. Used by the request's own thread. */
 final class Exchange {
-  /**
-   * Large bodies are written in slices of this size, because the JDK copies each write into an
-   * equally large direct buffer.
-   */
+  /** The JDK copies each write into an equally large direct buffer. */
   private static final int WRITE_BYTES_MAX = 64 * 1024;
 
   /** The response cannot be completed, so the connection must be closed. */
@@ -57,7 +54,6 @@ final class Exchange {
     this.connection = connection;
   }
 
-  // ---- the request ---------------------------------------------------------------------------
 
   String method() {
     return request.getMethod();
@@ -151,7 +147,6 @@ final class Exchange {
     return new Presence(connection::watch);
   }
 
-  // ---- the response --------------------------------------------------------------------------
 
   void onResult(Consumer<Message> listener) {
     results = listener;
@@ -184,10 +179,7 @@ final class Exchange {
     write(body, 0, body.length, true);
   }
 
-  /**
-   * Starts a response of unknown length. Close the stream only when the body is complete: the
-   * client takes that as success.
-   */
+  /** Starts a response of unknown length. Closing it tells the client that it is complete. */
   OutputStream stream() {
     // Otherwise nginx holds events back until its buffer is full.
     setHeader("X-Accel-Buffering", "no");

@@ -48,19 +48,12 @@ final class FieldTypes {
   private final Deque<Level> open = new ArrayDeque<>();
   private String name = "";
 
-  /**
-   * @param message the type of the document, whose first token has already been consumed
-   */
+  /** The document's first token must already have been consumed. */
   FieldTypes(Descriptor message) {
     open.push(new Level("", Optional.of(message), Optional.empty()));
   }
 
-  /**
-   * Consumes the document's next token.
-   *
-   * @param text the field name, if the token is one
-   * @return the type error, if any
-   */
+  /** Consumes a token, with its text if it is a field name. Returns the type error, if any. */
   Optional<String> take(JsonToken token, String text) {
     switch (token) {
       case FIELD_NAME -> name = text;

@@ -48,11 +48,7 @@ public final class HttpServer implements AutoCloseable {
   private final ServerConnector connector;
   private final Connections connections;
 
-  /**
-   * The API and metrics to serve.
-   *
-   * @param api first called during a request, and may block
-   */
+  /** What to serve. {@code api} is first called during a request, and may block. */
   public record Served(Supplier<Api> api, Metrics metrics) {}
 
   private HttpServer(ServerTls tls, Connections connections) {
@@ -60,12 +56,7 @@ public final class HttpServer implements AutoCloseable {
     this.connections = connections;
   }
 
-  /**
-   * Starts the server.
-   *
-   * @param hostNames names for this host, besides IP addresses and localhost, that clients may use
-   * @throws IOException if the address cannot be bound
-   */
+  /** Clients may use {@code hostNames} for this host, besides IP addresses and localhost. */
   public static HttpServer start(
       Binding binding, List<String> hostNames, Served served, Dispatcher dispatcher)
       throws IOException {
@@ -190,10 +181,7 @@ public final class HttpServer implements AutoCloseable {
     return connector.getLocalPort();
   }
 
-  /**
-   * Stops the server. Wake long-polling calls first with {@link
-   * dev.signalbox.server.raft.replica.Wakeups#close}.
-   */
+  /** Wake long-polling calls first with {@code Wakeups.close}. */
   @Override
   public void close() {
     try (connections) {

@@ -33,8 +33,7 @@ final class HttpsDetection extends SslContextFactory.Server {
     return new DetectorConnectionFactory(https) {
       @Override
       public Connection newConnection(Connector connector, EndPoint endPoint) {
-        // If TLS is off, bypass Jetty's protocol detection. With detection, Jetty may drop a
-        // half-closed connection before it has sent a 400 response.
+        // With protocol detection, Jetty may drop a half-closed connection before its 400.
         return tls.isOn()
             ? super.newConnection(connector, endPoint)
             : connector

@@ -16,10 +16,7 @@ import dev.signalbox.api.v1.RunManyResponse;
 import dev.signalbox.api.v1.Task;
 import java.util.Set;
 
-/**
- * Prints messages as JSON. This is a separate class so that the protobuf descriptors load with the
- * first response, not at startup.
- */
+/** Prints messages as JSON. A separate class, so that descriptors do not load at startup. */
 final class JsonForm {
   /** Fields that are printed even when empty, so that scripts need no presence check. */
   static final Set<FieldDescriptor> ALWAYS =

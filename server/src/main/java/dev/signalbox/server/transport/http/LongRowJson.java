@@ -12,10 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
 
-/**
- * Streams the JSON of an oversized row. Building one string would take several times the row's size
- * in memory.
- */
+/** Streams the JSON of an oversized row. One string would take several times its size. */
 final class LongRowJson {
   private static final int LONG_BYTES = 1024 * 1024;
 

@@ -23,14 +23,10 @@ final class MetricsBody {
       return plain;
     }
     headers.accept("Content-Encoding", "gzip");
-    ByteArrayOutputStream compressed = new ByteArrayOutputStream();
-    try (GZIPOutputStream out = new GZIPOutputStream(compressed)) {
-      out.write(plain);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-    return compressed.toByteArray();
+    return Answers.gzip(plain);
   }
+
+
 
   private static boolean acceptsGzip(String acceptEncoding) {
     QuotedQualityCSV codings = new QuotedQualityCSV();

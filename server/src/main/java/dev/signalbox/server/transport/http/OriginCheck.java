@@ -77,10 +77,7 @@ final class OriginCheck {
     return host.equals("localhost") || names.contains(host) || IP_ADDRESS.matcher(host).matches();
   }
 
-  /**
-   * Whether the Origin is this server's. Ignores the scheme, because a proxy may terminate TLS.
-   * Also accepts the configured names, because a proxy may rewrite the Host header.
-   */
+  /** A proxy may change the scheme or Host, so accepts either scheme, and configured names. */
   private boolean isSameOrigin(String origin, String host) {
     String authority = origin.replaceFirst("^https?://", "");
     return !authority.equals(origin) && (authority.equals(host) || names.contains(authority));

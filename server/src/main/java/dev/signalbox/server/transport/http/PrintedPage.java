@@ -80,8 +80,7 @@ final class PrintedPage implements Sizing {
       Message.Builder rest, String name, List<? extends Message> sized, OutputStream page)
       throws IOException {
     String frame = answers.json(rest);
-    // Find the empty JSON array, and splice the printed items into it. The search cannot match
-    // inside a string value, where the quotes would be escaped.
+    // Splice the items into the empty array. No string can match: its quotes are escaped.
     int at = frame.indexOf("\"" + name + "\":[]") + name.length() + 4;
     page.write(utf8(frame.substring(0, at)));
     for (int i = 0; i < sized.size(); i++) {

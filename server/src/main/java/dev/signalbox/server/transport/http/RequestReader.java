@@ -69,8 +69,7 @@ record RequestReader(Bodies bodies, WebhookBodies webhooks) {
     if (!inBody.isEmpty() && !inBody.equals(inPath)) {
       throw bad("the run in the body differs from the run in the path; omit it from the body");
     }
-    // Reject a run token in the path: it is sensitive, and URLs end up in logs and browser
-    // histories.
+    // A run token is sensitive, and URLs end up in logs and browser histories.
     if (TokenCodec.looksLikeToken(inPath)) {
       throw bad("a token does not belong in a URL; use the run's id, or POST /v1/fetch");
     }

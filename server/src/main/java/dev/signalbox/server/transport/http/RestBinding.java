@@ -31,10 +31,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 
-/**
- * Derives the REST routes from the registered RPCs. Only responses that are not plain JSON have
- * code here.
- */
+/** Derives the REST routes from the RPCs. Only responses other than plain JSON need code. */
 final class RestBinding {
   private static final String LAST_EVENT_ID = "Last-Event-ID";
   private static final String NDJSON = "application/x-ndjson";
@@ -180,8 +177,7 @@ final class RestBinding {
       chunks = reading.next(client);
     }
     if (client.left()) {
-      // Treat a client that has closed its side as gone. Unlike server-sent events, a plain log
-      // stream has no keep-alive message with which to test whether it is still reading.
+      // Unlike events, a plain log has no keep-alive to test whether the client still reads.
       throw new Exchange.Aborted("the client has left");
     }
     out.close();

@@ -12,12 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A REST route.
- *
- * @param prototype an empty request
- * @param answer the form of a successful response
- */
+/** A REST route. {@code prototype} is an empty request. */
 record Route(Operation operation, HttpRoute rule, Message prototype, Answer answer, Work work) {
   private static final Set<String> FULL_NAMES =
       Set.of("job", "queue", "pool", "secret", "variable");

@@ -19,10 +19,7 @@ import java.util.stream.Stream;
 
 /** Takes each HTTP request through the origin check and the dispatcher to its route. */
 final class Router {
-  /**
-   * The name reported for requests without a route. During startup, only the liveness probe is
-   * routed.
-   */
+  /** The operation name for requests without a route. */
   private static final String UNROUTED = "(none)";
 
   private final OriginCheck origins;
@@ -51,11 +48,7 @@ final class Router {
             new WebhookBodies(dispatcher.gate().limits().requestBytesMax()));
   }
 
-  /**
-   * Responds to one request.
-   *
-   * @throws Exchange.Aborted if the response is incomplete
-   */
+  /** Throws {@link Exchange.Aborted} if the response is incomplete. */
   void handle(Exchange exchange) {
     // During startup, the services behind the routes may not exist yet.
     boolean routed = dispatcher.gate().isOpen() || exchange.path().equals(ServerRoutes.LIVENESS);

@@ -46,11 +46,7 @@ final class StrictJson {
             .build();
   }
 
-  /**
-   * Returns the error and its location; empty if the text is one valid JSON object.
-   *
-   * @param message the expected message type
-   */
+  /** Returns the error and its location; empty if the text is one valid JSON object. */
   Optional<String> problem(String text, Descriptor message) {
     try (JsonParser parser = factory.createParser(text)) {
       FieldTypes types = new FieldTypes(message);

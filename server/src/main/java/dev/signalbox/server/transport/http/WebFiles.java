@@ -97,16 +97,8 @@ final class WebFiles {
   }
 
   byte[] gzip(String name) {
-    return compressed.computeIfAbsent(name, _ -> compress(content(name).orElseThrow()));
+    return compressed.computeIfAbsent(name, _ -> Answers.gzip(content(name).orElseThrow()));
   }
 
-  private static byte[] compress(byte[] content) {
-    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    try (GZIPOutputStream out = new GZIPOutputStream(bytes)) {
-      out.write(content);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-    return bytes.toByteArray();
-  }
+
 }

@@ -36,10 +36,7 @@ final class WebPages {
       "htm":"@lib/htm.module.js"}}\
       """;
 
-  /**
-   * The page that shows an HTML artifact in a sandboxed frame. That frame inherits this page's
-   * Content-Security-Policy, {@link #PREVIEW_POLICY}.
-   */
+  /** Shows an HTML artifact in a sandboxed frame, which inherits {@link #PREVIEW_POLICY}. */
   private static final String PREVIEW_FRAME = "preview/frame.html";
 
   private static final String PREVIEW_POLICY =
@@ -90,8 +87,7 @@ final class WebPages {
       throw new ServiceException(
           ErrorCode.HTTP_NOT_FOUND, "the web UI has no file " + Quoting.quote(name));
     }
-    // Allow caching only if the URL names this server's UI version. During a rolling upgrade, a
-    // page may ask for another version's file, and gets this server's instead.
+    // In a rolling upgrade, a page may ask for another version, and must not cache this one.
     if (version.equals(files.get().version())) {
       exchange.setHeader("Cache-Control", "max-age=31536000, immutable");
     }

@@ -21,10 +21,7 @@ final class WebhookBodies {
 
   private final int bytesMax;
 
-  /**
-   * The bytes received for each upload, oldest first. Each key is an action that closes that
-   * upload's connection.
-   */
+  /** The bytes received per upload, oldest first. A key closes its upload's connection. */
   private final LinkedHashMap<Runnable, Integer> uploads = new LinkedHashMap<>();
 
   private long heldBytes;

@@ -94,10 +94,7 @@ public final class CapabilityChecks {
     return !problem.equals(results.put(capability, problem));
   }
 
-  /**
-   * Passes the current results to the listener, which may write them to disk. Uses a separate lock,
-   * so that a slow disk cannot block {@link #poll}, whose thread also renews the worker's lease.
-   */
+  /** Uses its own lock, so that a slow disk cannot block {@link #poll} and lease renewals. */
   private void changed() {
     synchronized (onChange) {
       onChange.accept(current());

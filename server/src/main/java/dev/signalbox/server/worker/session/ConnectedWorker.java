@@ -30,7 +30,7 @@ final class ConnectedWorker implements WorkerPort {
   private final QueueCommand.RegisterWorker worker;
   private final ServerCallStreamObserver<WorkResponse> stream;
   private final LongSupplier index;
-  private final UnaryOperator<TaskSecrets> opening;
+  private final UnaryOperator<TaskSecrets> decrypt;
   private final ExecutorService sending =
       Executors.newSingleThreadExecutor(Thread.ofVirtual().name("signalbox-session").factory());
 
@@ -40,19 +40,16 @@ final class ConnectedWorker implements WorkerPort {
   /** Futures that wait for the worker to report how much of an attempt's input it has received. */
   private final Map<AttemptKey, CompletableFuture<InputTaken>> inputs = new ConcurrentHashMap<>();
 
-  /**
-   * @param index supplies this server's current log index
-   * @param opening decrypts an attempt's secrets, because the worker has no key
-   */
+  /** {@code index} gives the log index. Secrets are decrypted here: the worker has no key. */
   ConnectedWorker(
       QueueCommand.RegisterWorker worker,
       ServerCallStreamObserver<WorkResponse> stream,
       LongSupplier index,
-      UnaryOperator<TaskSecrets> opening) {
+      UnaryOperator<TaskSecrets> decrypt) {
     this.worker = worker;
     this.stream = stream;
     this.index = index;
-    this.opening = opening;
+    this.decrypt = decrypt;
   }
 
   QueueCommand.RegisterWorker worker() {
@@ -79,7 +76,7 @@ final class ConnectedWorker implements WorkerPort {
 
   @Override
   public void begin(List<Held> held) {
-    held.forEach(each -> send(message -> message.setHeld(told(each))));
+    held.forEach(each -> send(message -> message.setHeld(heldMessage(each))));
     send(
         message ->
             message.setBegin(Begin.newBuilder().setReadsDatasets(true).setReadsLevel5(true)));
@@ -87,16 +84,16 @@ final class ConnectedWorker implements WorkerPort {
 
   @Override
   public void start(Held attempt) {
-    send(message -> message.setStart(told(attempt)));
+    send(message -> message.setStart(heldMessage(attempt)));
   }
 
-  private dev.signalbox.api.members.v1.Held told(Held held) {
+  private dev.signalbox.api.members.v1.Held heldMessage(Held held) {
     return SessionMessages.held(
         new Held(
             held.key(),
             held.run(),
             held.task(),
-            opening.apply(held.secrets()),
+            decrypt.apply(held.secrets()),
             held.files(),
             held.policy(),
             held.logTimes(),
@@ -123,7 +120,6 @@ final class ConnectedWorker implements WorkerPort {
     return answer;
   }
 
-  /** Called when the worker reports how much of an attempt's input it has received. */
   void taken(AttemptKey key, InputTaken taken) {
     CompletableFuture<InputTaken> answer = inputs.remove(key);
     if (answer != null) {
@@ -131,14 +127,14 @@ final class ConnectedWorker implements WorkerPort {
     }
   }
 
-  private void send(Consumer<WorkResponse.Builder> told) {
+  private void send(Consumer<WorkResponse.Builder> content) {
     long known = index.getAsLong();
     try {
       sending.execute(
           () -> {
             if (!stream.isCancelled()) {
               WorkResponse.Builder message = WorkResponse.newBuilder().setIndex(known);
-              told.accept(message);
+              content.accept(message);
               stream.onNext(message.build());
             }
           });

@@ -35,12 +35,7 @@ final class OutputUploads implements WorkerContext.Copies, AutoCloseable {
 
   record Piece(AttemptKey key, long offset, byte[] data, boolean last) {}
 
-  /**
-   * The server's acknowledgement.
-   *
-   * @param size how many bytes of the output it has
-   * @param done whether it needs no more
-   */
+  /** The server's acknowledgement: how many bytes it has, and whether it needs no more. */
   record Arrived(long size, boolean done) {}
 
   private final Path directory;
@@ -143,10 +138,10 @@ final class OutputUploads implements WorkerContext.Copies, AutoCloseable {
 
   /** Deletes the output files of all attempts except the given ones. */
   void retain(List<AttemptKey> keys) throws IOException {
-    List<Path> kept = keys.stream().map(this::file).toList();
+    List<Path> retained = keys.stream().map(this::file).toList();
     try (DirectoryStream<Path> all = Files.newDirectoryStream(directory)) {
       for (Path file : all) {
-        if (!kept.contains(file)) {
+        if (!retained.contains(file)) {
           Files.deleteIfExists(file);
         }
       }

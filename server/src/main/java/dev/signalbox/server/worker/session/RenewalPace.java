@@ -44,10 +44,7 @@ final class RenewalPace {
     unanswered = 0;
   }
 
-  /**
-   * Postpones {@link #timedOut} while the server is still sending the worker's assigned attempts.
-   * The lease arrives only after all of them.
-   */
+  /** Postpones {@link #timedOut}, because the lease arrives only after all assigned attempts. */
   synchronized void receiving(long nowNs) {
     progressNs = nowNs;
   }

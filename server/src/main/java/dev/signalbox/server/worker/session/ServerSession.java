@@ -112,10 +112,7 @@ public final class ServerSession implements Reports, AutoCloseable {
 
   private @Nullable Capabilities reported;
 
-  /**
-   * @param channel the channel to the server; closed with the session
-   * @param workerFactory creates the worker when the first lease arrives
-   */
+  /** Closes the channel with the session. Creates the worker when the first lease arrives. */
   public ServerSession(
       Self self, ManagedChannel channel, Function<ServerSession, WorkerPort> workerFactory) {
     this.self = self;
@@ -149,7 +146,7 @@ public final class ServerSession implements Reports, AutoCloseable {
         .completeOnTimeout(null, CALL_MS_MAX, TimeUnit.MILLISECONDS)
         .get();
     while (!over.isDone() && !pace.timedOut(BootClock.nanos())) {
-      if (askToGoOn().filter(response -> certificate.test(channel, response)).isPresent()) {
+      if (requestLease().filter(response -> certificate.test(channel, response)).isPresent()) {
         return true;
       }
       pause(pace.retry());
@@ -172,7 +169,7 @@ public final class ServerSession implements Reports, AutoCloseable {
     return self.worker().worker().value();
   }
 
-  private Optional<GoOnResponse> askToGoOn() {
+  private Optional<GoOnResponse> requestLease() {
     GoOnRequest request =
         GoOnRequest.newBuilder()
             .setWorker(id())
@@ -202,10 +199,7 @@ public final class ServerSession implements Reports, AutoCloseable {
     }
   }
 
-  /**
-   * Reports which of the wanted capabilities (OS users and container engines) work on this machine.
-   * The server keeps asking until it has all results, so a lost report is sent again.
-   */
+  /** The server keeps asking until it has all results, so a lost report is sent again. */
   private void reportCapabilities(List<String> wanted) {
     self.capabilities().want(wanted.stream().map(Capability::parse).toList());
     Capabilities found = self.capabilities().poll();
@@ -227,13 +221,12 @@ public final class ServerSession implements Reports, AutoCloseable {
         .ifPresent(cause -> LOG.warn("event=server-not-trusted reason=\"{}\"", cause));
     if (over.complete(null)) {
       // An unreachable server is retried repeatedly, so log those failures at debug level.
-      boolean told = begun() || status.getCode() != Status.Code.UNAVAILABLE;
-      LOG.atLevel(told ? Level.INFO : Level.DEBUG)
+      boolean notable = begun() || status.getCode() != Status.Code.UNAVAILABLE;
+      LOG.atLevel(notable ? Level.INFO : Level.DEBUG)
           .log("event=session-over reason=\"{}\"", reason.getMessage());
     }
   }
 
-  // ---- messages from the server ----
 
   private static FeatureLevel readableBy(Begin begin) {
     if (begin.getReadsLevel5()) {
@@ -247,12 +240,10 @@ public final class ServerSession implements Reports, AutoCloseable {
   }
 
   private synchronized WorkerPort worker() {
-    WorkerPort known = worker;
-    if (known == null) {
-      known = workerFactory.apply(this);
-      worker = known;
-    }
-    return known;
+    if (worker == null) {
+ worker = workerFactory.apply(this);
+ }
+ return worker;
   }
 
   /** Handles the server's messages in order, one at a time. */
@@ -329,7 +320,6 @@ public final class ServerSession implements Reports, AutoCloseable {
     }
   }
 
-  // ---- messages to the server ----
 
   public Path outputFile(AttemptKey key) {
     return uploads.file(key);

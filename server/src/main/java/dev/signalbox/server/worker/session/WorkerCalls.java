@@ -146,10 +146,7 @@ public final class WorkerCalls implements AutoCloseable {
             worker -> isSelf(caller, worker.value())));
   }
 
-  /**
-   * Rejects calls about another worker's attempt. Unknown attempts pass, because fencing makes
-   * their reports harmless.
-   */
+  /** Rejects another worker's attempt. Unknown ones pass, as fencing makes them harmless. */
   private void requireOwn(Caller caller, AttemptKey key) throws StatusException {
     Optional<Attempt> attempt =
         replica
@@ -205,8 +202,7 @@ public final class WorkerCalls implements AutoCloseable {
     stream.setOnCancelHandler(
         () -> {
           if (session.equals(sessions.get(id.value()))) {
-            // The worker has probably exited, so stop assigning tasks to it. If it is still alive,
-            // it gets tasks again after its next lease renewal.
+            // It has probably exited. If not, it gets tasks again after its next lease renewal.
             blocking.execute(() -> cluster.leases().signOff(worker.worker(), session.build()));
           }
           end(session);
