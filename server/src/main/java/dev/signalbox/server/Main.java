@@ -117,8 +117,7 @@ public final class Main {
   }
 
   private static void close(Server server, CountDownLatch ended) {
-    // This shutdown hook also runs when the server has stopped by itself. It is already closed
-    // then, so close it only if it has not ended.
+    // This shutdown hook also runs after the server has stopped by itself and is already closed.
     if (ended.getCount() > 0) {
       server.close();
     }

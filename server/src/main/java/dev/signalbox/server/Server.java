@@ -173,8 +173,7 @@ public final class Server implements AutoCloseable {
     archive = history.await();
     worker = opened("worker", workers.create(config, dataDir, stores, context.ticker()));
     if (context.local()) {
-      // A local server is started on demand by a CLI command that is waiting to run a job, so its
-      // worker starts as early as possible.
+      // A CLI command is waiting for this local server to run a job, so the worker starts early.
       worker.begin();
     }
 
@@ -231,10 +230,7 @@ public final class Server implements AutoCloseable {
             !config.listen().grpc().isLoopback(), config.engines().defaults(), stores.sources()));
   }
 
-  /**
-   * Registers the handlers. Other servers can call at once, while user calls wait until the {@code
-   * Gate} opens.
-   */
+  /** Other servers can call at once, while user calls wait until the {@code Gate} opens. */
   private void connectHandlers() throws IOException {
     MembersService members = cluster.handlers();
     CredentialBroker credentials = security.credentials(rules);
@@ -340,8 +336,7 @@ public final class Server implements AutoCloseable {
     // Removes the published addresses early in shutdown, so the CLI skips a stopping server.
     closing.add("addresses", dataDir::forgetAddresses);
     if (!context.local()) {
-      // Starts the worker late, because the task supervisor's JVM would compete with server startup
-      // for CPU.
+      // Started late, because the task supervisor's JVM would compete with startup for CPU.
       worker.begin();
       context.ticker().later(CompilerPriority::lowerOrWarn, 0);
     }
@@ -404,10 +399,7 @@ public final class Server implements AutoCloseable {
     return end.join().isEmpty();
   }
 
-  /**
-   * Closes without notifying the leader. Used when the whole cluster stops, where that call would
-   * wait for stopped servers.
-   */
+  /** Closes without notifying the leader, which would block when the whole cluster stops. */
   public void closeWithoutSignOff() {
     context.closing().remove(SIGN_OFF);
     close();

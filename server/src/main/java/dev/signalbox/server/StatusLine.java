@@ -5,11 +5,7 @@ import dev.signalbox.server.platform.config.ServerConfig;
 import dev.signalbox.server.raft.log.Log;
 import java.util.function.Supplier;
 
-/**
- * What {@code systemctl status} says about a server.
- *
- * @param address empty until the server takes calls
- */
+/** The text for {@code systemctl status}. The address is empty until the server takes calls. */
 record StatusLine(Cluster cluster, Log log, Supplier<String> address) implements Supplier<String> {
   /** The status before the log is open. */
   static Supplier<String> opening(ServerConfig config, boolean isNew) {

@@ -42,22 +42,13 @@ final class WarmUp implements AutoCloseable {
   /** Exceeds the JIT compile threshold, which the launcher script sets to 64 calls. */
   private static final int ROUNDS = 72;
 
-  /**
-   * The warm-up stops after this many real runs, which warm up the server themselves and need the
-   * CPU.
-   */
+  /** The warm-up stops after this many real runs: they need the CPU, and warm up the JIT too. */
   private static final long REAL_RUNS_MAX = 10;
 
-  /**
-   * The free disk space required, so that the warm-up's files never make the real server reject
-   * submissions.
-   */
+  /** Required so that the warm-up's files never make the real server reject submissions. */
   private static final long FREE_BYTES_MIN = 128L << 20;
 
-  /**
-   * The largest heap on which System.gc() is called after the warm-up. Collecting a larger one
-   * could pause a leader long enough to cause an election.
-   */
+  /** The largest heap to collect after the warm-up. A longer GC pause could cause an election. */
   private static final long COLLECTED_BYTES_MAX = 96L << 20;
 
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(3);
@@ -73,9 +64,6 @@ final class WarmUp implements AutoCloseable {
       Thread.ofPlatform().daemon().name("signalbox-warm-up").unstarted(this::run);
   private String outcome = "stopped";
 
-  /**
-   * @param nextRealRun the number that the real cluster's next run gets
-   */
   WarmUp(Path dataDir, LocalWorker.Factory workers, LongSupplier nextRealRun) {
     this.dataDir = dataDir;
     this.directory = dataDir.resolve(DIRECTORY);
@@ -84,9 +72,7 @@ final class WarmUp implements AutoCloseable {
     this.firstRealRun = nextRealRun.getAsLong();
   }
 
-  /**
-   * Starts the warm-up. A short-lived local server skips it, unless it is recording the AOT cache.
-   */
+  /** A short-lived local server skips the warm-up, unless it is recording the AOT cache. */
   WarmUp start(boolean local) throws IOException {
     if (local ? setting.equals("on") && !WarmUpThreads.includeCurrent() : !setting.equals("off")) {
       // Checks for CPU overload on the calling thread. It has just started the server, so the time

@@ -47,7 +47,7 @@ final class WorkerProgram {
       Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("signalbox-call-", 0).factory());
   private final WorkerCredentials credentials;
   private final SystemdService service;
-  private boolean told;
+  private boolean announced;
   private volatile @Nullable Supervisors supervisors;
 
   private WorkerProgram(ServerConfig config, DataDir dataDir, SystemdService service) {
@@ -128,9 +128,7 @@ final class WorkerProgram {
     }
   }
 
-  /**
-   * Runs the attempts of one server session. The worker is created when the first lease arrives.
-   */
+  /** Runs the attempts of one server session. The first lease creates the worker. */
   private final class Attempts implements AutoCloseable {
     private final String server;
     private @Nullable SessionWorker worker;
@@ -162,8 +160,8 @@ final class WorkerProgram {
   }
 
   private void ready() throws IOException {
-    if (!told) {
-      told = true;
+    if (!announced) {
+      announced = true;
       System.out.println("ready worker=" + dataDir.member() + " data=" + dataDir.root());
       service.ready();
     }

@@ -11,10 +11,7 @@ import java.util.Optional;
 public final class Builds {
   public static final Build OWN = of(BuildVersion.TEXT, FeatureLevel.L1, FeatureLevel.CURRENT);
 
-  /**
-   * The build assumed for a peer that advertises none. Among releases with clusters, only 0.2.0
-   * does that.
-   */
+  /** Assumed for a peer that advertises no build, which only 0.2.0 does. */
   static final Build UNADVERTISED = of("0.2.0", FeatureLevel.L2, FeatureLevel.L2);
 
   private Builds() {}

@@ -64,11 +64,7 @@ public final class Cluster {
   private final StateCheck states;
   private volatile boolean wanted;
 
-  /**
-   * Information about this server that higher layers supply.
-   *
-   * @param grpc its gRPC listen address
-   */
+  /** The listen address and other facts about this server that higher layers supply. */
   public record Local(
       Supplier<Address> grpc, Supplier<String> uiUrl, BooleanSupplier oldSupervisor) {}
 

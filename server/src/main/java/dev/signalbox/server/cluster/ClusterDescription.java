@@ -27,12 +27,6 @@ public final class ClusterDescription {
         .noneMatch(each -> each.member().equals(member) && each.silentMs() < SILENT_MS_MAX);
   }
 
-  /**
-   * Describes the cluster from the leader's view.
-   *
-   * @param progress the replication progress of each known member
-   * @param conditions the health that the members have reported
-   */
   static ClusterInfo ofLeader(
       Members members, String leader, List<Progress> progress, Conditions conditions) {
     ClusterInfo.Builder info = list(members, Optional.of(leader));
@@ -41,7 +35,7 @@ public final class ClusterDescription {
       progress.stream()
           .filter(each -> each.member().equals(member.getId()))
           .findFirst()
-          .ifPresent(each -> tell(member, each, last));
+          .ifPresent(each -> setProgress(member, each, last));
       Conditions.Condition condition = conditions.of(member.getId());
       member
           .setRefusal(condition.rejection())
@@ -137,7 +131,7 @@ public final class ClusterDescription {
     return info;
   }
 
-  private static void tell(ClusterInfo.Member.Builder member, Progress progress, long last) {
+  private static void setProgress(ClusterInfo.Member.Builder member, Progress progress, long last) {
     Duration silent = Duration.ofMillis(progress.silentMs());
     member.setBehind(Math.max(0, last - progress.index()));
     member.getSilentBuilder().setSeconds(silent.toSeconds()).setNanos(silent.toNanosPart());

@@ -51,9 +51,7 @@ public final class ClusterWatch {
   private boolean leaderless;
   private List<String> differences = List.of();
 
-  /**
-   * @param alertAfter how long a server may be unreachable before an alert, to allow restarts
-   */
+  /** The delay {@code alertAfter} lets a server restart without an alert. */
   public ClusterWatch(Cluster cluster, Replica replica, Duration alertAfter) {
     this.cluster = cluster;
     this.replica = replica;
@@ -86,7 +84,7 @@ public final class ClusterWatch {
       }
     } else if (leaderless || !leader.equals(lastLeader)) {
       if (!cluster.alone()) {
-        LOG.info("event=leader-elected leader={} previous={}", leader, orNone(lastLeader));
+        LOG.info("event=leader-elected leader={} previous={}", leader, lastLeader.isEmpty() ? "none" : lastLeader);
       }
       if (!lastLeader.isEmpty() && !leader.equals(lastLeader)) {
         leaderChanges.incrementAndGet();
@@ -96,9 +94,7 @@ public final class ClusterWatch {
     }
   }
 
-  private static String orNone(String id) {
-    return id.isEmpty() ? "none" : id;
-  }
+
 
   private void watchServers(Group.Members members, List<Group.Progress> progress) {
     Set<String> silent =

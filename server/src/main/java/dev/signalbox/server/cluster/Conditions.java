@@ -34,10 +34,10 @@ final class Conditions {
       String uiUrl,
       long reportedNs) {}
 
-  private final Map<String, Condition> told = new ConcurrentHashMap<>();
+  private final Map<String, Condition> reports = new ConcurrentHashMap<>();
 
   void tell(RenewRequest renewal) {
-    told.put(
+    reports.put(
         renewal.getWorker(),
         new Condition(
             renewal.getRefusal(),
@@ -49,7 +49,7 @@ final class Conditions {
   }
 
   boolean renewedLately(String member) {
-    return told.containsKey(member) && System.nanoTime() - of(member).reportedNs() < RECENT_NS;
+    return reports.containsKey(member) && System.nanoTime() - of(member).reportedNs() < RECENT_NS;
   }
 
   /** A sentence for each setting of a server that differs from the leader's. */
@@ -73,14 +73,14 @@ final class Conditions {
   }
 
   Condition of(String member) {
-    return told.getOrDefault(member, GOOD);
+    return reports.getOrDefault(member, GOOD);
   }
 
   /** Returns the eligible, healthy voter with the most up-to-date log. */
   Optional<Member> successor(Members members, Predicate<String> eligible, List<Progress> progress) {
     return members.voters().stream()
         .filter(member -> eligible.test(member.id()) && !of(member.id()).stopping())
-        .filter(member -> told.containsKey(member.id()) && of(member.id()).rejection().isEmpty())
+        .filter(member -> reports.containsKey(member.id()) && of(member.id()).rejection().isEmpty())
         .filter(member -> !ClusterDescription.silent(member.id(), progress))
         .max(Comparator.comparingLong(member -> index(member, progress)));
   }

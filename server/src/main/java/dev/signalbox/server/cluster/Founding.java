@@ -32,11 +32,7 @@ public final class Founding implements AutoCloseable {
 
   private final Server listener;
 
-  /**
-   * Listens at the server's gRPC address until it is closed.
-   *
-   * @param tls present if the new cluster will be secured
-   */
+  /** Listens at the server's gRPC address until closed, with TLS for a secured cluster. */
   public Founding(InetSocketAddress address, Optional<SslContext> tls) throws IOException {
     NettyServerBuilder builder = NettyServerBuilder.forAddress(address);
     tls.ifPresent(builder::sslContext);

@@ -14,10 +14,7 @@ import java.util.concurrent.CompletionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Transfers leadership on request, or when this server is drained, has a new address, or has a full
- * or slow disk.
- */
+/** Transfers leadership on request, or after a drain, a new address, or a full or slow disk. */
 public final class HandOver {
   private static final Logger LOG = LoggerFactory.getLogger(HandOver.class);
 

@@ -23,9 +23,7 @@ final class InboundLinks implements AutoCloseable {
   private final Set<Link> links = ConcurrentHashMap.newKeySet();
   private volatile boolean closed;
 
-  /**
-   * @param handler runs on an event loop, so it must not block
-   */
+  /** The handler runs on an event loop, so it must not block. */
   InboundLinks(Function<LinkRequest, CompletionStage<LinkResponse.Builder>> handler) {
     this.handler = handler;
   }

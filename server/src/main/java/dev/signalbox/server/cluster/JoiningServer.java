@@ -51,12 +51,7 @@ public final class JoiningServer {
   private final Executor blocking;
   private boolean endless;
 
-  /**
-   * Prepares to join a cluster.
-   *
-   * @param members addresses, of which at least one must respond
-   * @param token the join token; if present, all calls use TLS
-   */
+  /** One of the members' addresses must respond. With a join token, all calls use TLS. */
   public JoiningServer(List<String> members, Optional<Credential> token, Executor blocking)
       throws IOException {
     this.members = List.copyOf(members);
@@ -74,11 +69,7 @@ public final class JoiningServer {
     return this;
   }
 
-  /**
-   * Generates a unique id, which the data directory keeps permanently.
-   *
-   * @param kind the id's first letter
-   */
+  /** Generates a permanent unique id whose first letter is {@code kind}. */
   public static String newId(String kind) {
     SecureRandom random = new SecureRandom();
     StringBuilder id = new StringBuilder(kind);

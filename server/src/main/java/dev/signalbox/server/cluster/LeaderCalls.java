@@ -47,9 +47,6 @@ public final class LeaderCalls implements LeaderPort {
   private final MemberChannels channels;
   private final Executor blocking;
 
-  /**
-   * @param leader the leader as far as this server knows
-   */
   public LeaderCalls(
       String self, Supplier<Optional<Member>> leader, MemberChannels channels, Executor blocking) {
     this.self = self;
@@ -64,7 +61,6 @@ public final class LeaderCalls implements LeaderPort {
     return ThreadLocalRandom.current().nextLong() ^ self.hashCode();
   }
 
-  /** An encoded command, and its pending outcome. */
   private record Sent(byte[] bytes, CompletableFuture<Decision> outcome) {}
 
   @Override
@@ -91,8 +87,7 @@ public final class LeaderCalls implements LeaderPort {
     Uncaught.watch(
         channels
             .send(to.address(), LinkRequest.newBuilder().setPropose(request), CALL_MS_MAX)
-            // Handles the response on the blocking executor instead of the event loop, because code
-            // that depends on the outcome may call the leader again.
+            // Leaves the event loop, because dependent stages may call the leader again.
             .map(sent -> sent.handleAsync(LeaderCalls::proposed, blocking))
             .orElseGet(() -> call(to, stub -> stub.propose(request)))
             .thenAccept(response -> answered(commands, response))
@@ -120,8 +115,7 @@ public final class LeaderCalls implements LeaderPort {
     }
     PositionRequest request = PositionRequest.getDefaultInstance();
     return Optional.of(LinkRequest.newBuilder().setPosition(request))
-        // Uses the shared stream only if the cluster's feature level shows that the leader supports
-        // this call there. Earlier releases accept it only as a unary RPC.
+        // Leaders of earlier releases accept this call only as a unary RPC.
         .filter(_ -> level.has(Feature.FORWARDED_COMMANDS))
         .flatMap(call -> channels.send(to.address(), call, CALL_MS_MAX))
         .map(sent -> sent.thenApply(LinkResponse::getPosition))

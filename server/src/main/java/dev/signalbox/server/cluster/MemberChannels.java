@@ -69,17 +69,12 @@ public final class MemberChannels implements MemberCalls, AutoCloseable {
 
   private final Map<ManagedChannel, MemberLink> links = new ConcurrentHashMap<>();
 
-  /** Addresses whose last call ran out of time. */
   private final Set<String> silent = ConcurrentHashMap.newKeySet();
 
   private final byte[] clusterKey;
   private final Executor blocking;
   private volatile Optional<ClientTls> tls = Optional.empty();
 
-  /**
-   * @param clusterKey the secret that the members share
-   * @param blocking the executor for blocking work
-   */
   public MemberChannels(byte[] clusterKey, Executor blocking) {
     this.clusterKey = clusterKey.clone();
     this.blocking = blocking;
@@ -285,8 +280,7 @@ public final class MemberChannels implements MemberCalls, AutoCloseable {
         .executor(blocking)
         .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MS_MAX)
         .maxInboundMessageSize(MESSAGE_BYTES_MAX)
-        // Fixes the size of the HTTP/2 flow-control window, because gRPC's automatic window tuning
-        // sends a ping after every response.
+        // A fixed window, because gRPC's automatic tuning sends a ping after every response.
         .flowControlWindow(MESSAGE_BYTES_MAX)
         .keepAliveTime(KEEP_ALIVE_S, TimeUnit.SECONDS);
   }

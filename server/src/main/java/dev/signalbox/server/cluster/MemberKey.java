@@ -6,10 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.HexFormat;
 
-/**
- * A credential derived from the cluster key. It authenticates a member, or a worker that received
- * it from a member.
- */
+/** A credential for members or workers, derived from the cluster key. */
 public final class MemberKey {
   public static final Metadata.Key<String> HEADER =
       Metadata.Key.of("signalbox-member", Metadata.ASCII_STRING_MARSHALLER);

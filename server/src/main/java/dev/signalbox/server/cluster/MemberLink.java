@@ -45,9 +45,6 @@ final class MemberLink {
   private long lastId;
   private boolean retired;
 
-  /**
-   * @param outcomes receives the outcome of each call
-   */
   MemberLink(Channel channel, Consumer<Status> outcomes) {
     this.channel = channel;
     this.outcomes = outcomes;
@@ -111,10 +108,7 @@ final class MemberLink {
     }
   }
 
-  /**
-   * One open stream. The link's lock guards its fields, and responses are completed outside the
-   * lock.
-   */
+  /** The link's lock guards this stream's fields. Responses are completed outside the lock. */
   private final class OpenCall extends ClientCall.Listener<LinkResponse> {
     private final ClientCall<LinkRequest, LinkResponse> call =
         channel.newCall(

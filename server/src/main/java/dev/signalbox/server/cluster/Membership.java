@@ -58,8 +58,7 @@ public final class Membership {
     }
     List<String> reachable = exchangeAddresses();
     if (settled || group.leader().filter(leader -> leader.id().equals(self.id())).isPresent()) {
-      // Requests no admission if the stored address is current, or if this server is the leader. A
-      // leader whose address changed must first give up leadership, which HandOver does.
+      // A leader whose address changed must first give up leadership, which HandOver does.
       return;
     }
     AdmitRequest request =
@@ -164,8 +163,7 @@ public final class Membership {
           "the address belongs to the leader, " + self.id() + "; set another with --advertise");
     }
     if (before.isPresent()) {
-      // Another member is registered at the newcomer's address. That server lost its data directory
-      // and returned with a new id, so the old entry is removed.
+      // The server at this address lost its data directory, and returned with a new id.
       now = Voters.without(now, before.get());
       LOG.info("event=replaced id={} by={}", before.get().id(), id);
     }
@@ -234,10 +232,7 @@ public final class Membership {
     }
   }
 
-  /**
-   * The members, with this server's current address filled in. A single server may have none
-   * stored.
-   */
+  /** Fills in this server's current address, which a single server may not have stored. */
   Members members() {
     Members members = group.members();
     Member me = new Member(self.id(), self.address().get());

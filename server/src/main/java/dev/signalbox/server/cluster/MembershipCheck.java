@@ -8,31 +8,18 @@ import java.nio.file.Files;
 import java.util.Optional;
 
 /** Detects that this server was removed from its cluster, or started a second one by mistake. */
-public final class MembershipCheck {
-  /**
-   * How long a server that founded a new cluster watches for calls from an existing one. A cluster
-   * that still has a member at this address would call within this time.
-   */
+public record MembershipCheck(Cluster cluster, DataDir dataDir, long startMs) {
+  /** An existing cluster with a member at this address would call within this time. */
   private static final long FOUNDING_MS = 60_000;
 
-  private final Cluster cluster;
-  private final DataDir dataDir;
-  private final long startMs;
-
-  public MembershipCheck(Cluster cluster, DataDir dataDir, long startMs) {
-    this.cluster = cluster;
-    this.dataDir = dataDir;
-    this.startMs = startMs;
-  }
+  
 
   /** The reason why the server must stop, if there is one. May block. */
   public Optional<Throwable> problem() throws IOException {
     return misplaced().or(this::removed).map(IllegalStateException::new);
   }
 
-  /**
-   * Detects a member that lost its data directory and founded a second cluster at its old address.
-   */
+  /** Detects a member that lost its data, and founded a second cluster at its old address. */
   private Optional<String> misplaced() throws IOException {
     if (!dataDir.founding()) {
       return Optional.empty();
@@ -76,10 +63,7 @@ public final class MembershipCheck {
     }
   }
 
-  /**
-   * Rejects joining with a data directory that founded its own cluster, because its data would be
-   * lost.
-   */
+  /** Rejects joining with a directory that founded its own cluster: its data would be lost. */
   public static void rejectFounder(Cluster cluster, DataDir dataDir) throws IOException {
     if (dataDir.founded()
         && cluster.alone()

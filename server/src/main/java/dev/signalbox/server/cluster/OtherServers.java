@@ -13,11 +13,7 @@ import java.util.SequencedMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Lists the cluster's other servers, and calls them one after another.
- *
- * @param self the id of this server
- */
+/** Lists the servers other than the one with the id {@code self}, and calls them in turn. */
 public record OtherServers(String self, Group group, MemberChannels channels) {
   private static final Logger LOG = LoggerFactory.getLogger(OtherServers.class);
 
@@ -28,16 +24,10 @@ public record OtherServers(String self, Group group, MemberChannels channels) {
     Optional<T> send(Member server) throws IOException;
   }
 
-  /**
-   * The outcome of asking servers in turn.
-   *
-   * @param failures the errors of the servers that were asked before the one with the result
-   */
+  /** The first result, and the errors of the servers that were asked before it. */
   public record Replies<T>(Optional<T> result, SequencedMap<Member, Exception> failures) {}
 
-  /**
-   * Lists the other servers. Those whose last call timed out come last, to avoid needless delays.
-   */
+  /** Servers whose last call timed out come last, to avoid needless delays. */
   public List<Member> all() {
     return preferring("");
   }
@@ -67,7 +57,6 @@ public record OtherServers(String self, Group group, MemberChannels channels) {
     return channels.member(server.address(), timeoutMs);
   }
 
-  /** Asks all other servers in turn, until one has a result. */
   public <T> Replies<T> ask(Request<T> request) {
     return ask(all(), request);
   }

@@ -24,10 +24,7 @@ public final class StateCheck {
   /** Release 0.2.0 reports this as its version, and only answers requests that carry it. */
   private static final String REQUEST_VERSION = "0.1.0";
 
-  /**
-   * The number of recent hashes compared per round, because some members may not have the newest
-   * yet.
-   */
+  /** Several recent hashes are compared, because some members may not have the newest yet. */
   private static final int COMPARED_MAX = 8;
 
   enum Verdict {
@@ -42,20 +39,14 @@ public final class StateCheck {
   private final LongConsumer differs;
   private long agreed;
 
-  /**
-   * @param hashes the state's hashes by log index
-   * @param differs receives the log index at which this member's state has diverged
-   */
+  /** The hashes are keyed by log index, and {@code differs} receives the index of a divergence. */
   public StateCheck(OtherServers servers, NavigableMap<Long, Long> hashes, LongConsumer differs) {
     this.servers = servers;
     this.hashes = hashes;
     this.differs = differs;
   }
 
-  /**
-   * Compares the newest unconfirmed state hashes with the other servers'. Called about once a
-   * second.
-   */
+  /** Compares the newest unconfirmed hashes. Called about once a second. */
   public void compare() {
     List<Member> others = servers.all();
     List<Map.Entry<Long, Long>> open =
@@ -70,10 +61,10 @@ public final class StateCheck {
             .addAllEntries(open.stream().map(Map.Entry::getKey).toList())
             .setVersion(REQUEST_VERSION)
             .build();
-    List<List<Long>> told = others.stream().map(member -> ask(member, request)).toList();
+    List<List<Long>> replies = others.stream().map(member -> ask(member, request)).toList();
     for (int i = 0; i < open.size(); i++) {
       int at = i;
-      List<Long> theirs = told.stream().map(each -> each.get(at)).toList();
+      List<Long> theirs = replies.stream().map(each -> each.get(at)).toList();
       switch (verdict(open.get(i).getValue(), theirs)) {
         case AGREES -> {
           agreed = open.get(i).getKey();
@@ -101,9 +92,7 @@ public final class StateCheck {
     return Collections.nCopies(request.getEntriesCount(), 0L);
   }
 
-  /**
-   * @param others the hash of each other member, or 0 if it is unknown
-   */
+  /** In {@code others}, 0 stands for an unknown hash. */
   static Verdict verdict(long own, List<Long> others) {
     List<Long> all = new ArrayList<>(others);
     all.add(own);
@@ -116,8 +105,7 @@ public final class StateCheck {
   }
 
   List<Long> hashes(StateHashesRequest request) {
-    // The state's encoding depends only on the feature level, so hashes are comparable across
-    // releases.
+    // Hashes are comparable across releases: the encoding depends only on the feature level.
 
     return request.getEntriesList().stream().map(entry -> hashes.getOrDefault(entry, 0L)).toList();
   }

@@ -8,9 +8,6 @@ import java.util.concurrent.CompletionStage;
 /** Sends a client's input to a live attempt, wherever it runs. */
 @FunctionalInterface
 public interface TaskInput {
-  /**
-   * Sends input to a running task attempt. Completes when the attempt has buffer space for it,
-   * which may never happen.
-   */
+  /** Completes when the attempt has buffer space for the input, which may never happen. */
   CompletionStage<InputTaken> input(AttemptKey attempt, InputPart part);
 }

@@ -7,11 +7,8 @@ import java.util.Optional;
 import java.util.SortedMap;
 
 /**
- * Decides whether a cluster can raise its feature level, the cluster-wide version that enables new
- * features.
- *
- * @param builds the software version of every server and worker by id; empty if it has not reported
- *     one
+ * Decides whether a cluster can raise its feature level, the version that enables new features.
+ * @param builds of every server and worker by id; empty if it has not reported one
  */
 record UpgradePlan(int level, SortedMap<String, Optional<Build>> builds) {
   private static final int BLOCKERS_SHOWN = 10;

@@ -37,10 +37,7 @@ import org.slf4j.LoggerFactory;
 public final class Upgrades {
   private static final Logger LOG = LoggerFactory.getLogger(Upgrades.class);
 
-  /**
-   * The minimum time to wait for servers and workers to report their builds. They report with each
-   * lease renewal, so this value suits the shortest renewal interval.
-   */
+  /** The minimum wait for build reports. It suits the shortest lease renewal interval. */
   private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(5);
 
   private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(10);
@@ -54,10 +51,7 @@ public final class Upgrades {
 
   private final Map<String, Report> reports = new ConcurrentHashMap<>();
 
-  /**
-   * The last logged rejection, used to suppress duplicates: a rejected server of release 0.2.0
-   * keeps trying to join for a minute.
-   */
+  /** Suppresses duplicate warnings: a rejected 0.2.0 server keeps trying to join for a minute. */
   private volatile String lastWarning = "";
 
   Upgrades(Cluster.Self self, OtherServers others, Replica replica) {
@@ -127,10 +121,7 @@ public final class Upgrades {
     return info.build();
   }
 
-  /**
-   * Called every second. A single server raises the feature level automatically once its workers
-   * are upgraded.
-   */
+  /** Called every second. A single server raises the level once its workers are upgraded. */
   public void round() {
     long recentNs = recentNs();
     reports.values().removeIf(report -> recentNs - report.atNs() > REPORT_TIMEOUT.toNanos());
@@ -158,8 +149,7 @@ public final class Upgrades {
       var stub = others.stub(leader.get(), reportTimeout().plus(COMMIT_TIMEOUT).toMillis());
       ServiceException.throwIfSet(
           stub.raiseLevel(RaiseLevelRequest.getDefaultInstance()).getRefusal());
-      // Waits until this server has applied the new feature level too, because the caller's next
-      // request may need it.
+      // The caller's next request may need the new level, so this server must have applied it.
       replica.barrier().await();
     } catch (StatusRuntimeException e) {
       throw e.getStatus().getCode() == Status.Code.UNIMPLEMENTED
@@ -198,10 +188,7 @@ public final class Upgrades {
     }
   }
 
-  /**
-   * Waits for new build reports, because a server may have been stopped for a rollback since its
-   * last one.
-   */
+  /** Waits for new build reports, because a server may just have been stopped for a rollback. */
   private UpgradePlan freshPlan() throws InterruptedException {
     long startNs = System.nanoTime();
     UpgradePlan plan = plan(startNs);

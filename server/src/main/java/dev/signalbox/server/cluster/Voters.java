@@ -24,7 +24,6 @@ final class Voters {
     return of(all);
   }
 
-  /** Makes the first one, three or five members voters. */
   private static Members of(List<Member> all) {
     int voters = all.size() < 3 ? 1 : all.size() < 5 ? 3 : 5;
     return new Members(all.subList(0, voters), all.subList(voters, all.size()));

@@ -53,10 +53,7 @@ public final class WorkerCredentials {
     this.blocking = blocking;
   }
 
-  /**
-   * Enrolls a new worker. With a join token, also re-enrolls a worker whose certificate is missing
-   * or expired.
-   */
+  /** Enrolls a new worker or, given a join token, one whose certificate is missing or expired. */
   public void open() throws IOException, GeneralSecurityException {
     boolean known = dataDir.worker().isPresent();
     if (!known && !dataDir.isNew()) {

@@ -70,10 +70,7 @@ public final class WorkerLeaseCalls {
         .build();
   }
 
-  /**
-   * Notifies the leader that this server takes no more tasks. Synchronized, so that no earlier
-   * lease renewal arrives afterwards.
-   */
+  /** Notifies the leader. Synchronized, so that no earlier lease renewal arrives afterwards. */
   synchronized void stopTakingWork() {
     stopping = true;
     replica.leases().signOff(self.worker().worker());

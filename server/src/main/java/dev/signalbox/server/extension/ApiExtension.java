@@ -14,7 +14,6 @@ public interface ApiExtension {
   /** The parts of the server that an extension may use. */
   record Host(ServerContext context, OtherServers others, Services services, AuthStore auth) {}
 
-  /** An extension's API handlers on one server. */
   interface Handlers {
     /** Called once, before the ports accept calls. */
     void register(OperationTable table);

@@ -36,9 +36,7 @@ import java.util.concurrent.TimeUnit;
 public final class Operations {
   private static final long ALERT_ROUND_MS = 400;
 
-  /**
-   * Bounds the wait for alert channels to be recorded, so that a full disk cannot block startup.
-   */
+  /** Bounds the wait for alert channels to be recorded, so a full disk cannot block startup. */
   private static final long CHANNELS_WAIT_MS = 5_000;
 
   private static final long CAPABILITIES_ROUND_MS = 400;
@@ -144,8 +142,7 @@ public final class Operations {
             new AlertReplica(cluster.replica()),
             cluster.replica(),
             System::nanoTime);
-    // Runs the sender once now instead of after the first interval, so that a job run submitted
-    // right after startup gets its lineage events too.
+    // Runs once now, so that a run submitted right after startup gets its lineage events too.
     sender.round(context.blocking());
     context.ticker().every(ALERT_ROUND_MS, () -> sender.round(context.blocking()));
     context.metrics().add(sender::metrics);

@@ -19,10 +19,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 
-/**
- * On the leader, subtracts the output of runs deleted by retention from each namespace's stored
- * bytes.
- */
+/** On the leader, subtracts the output of expired runs from each namespace's stored bytes. */
 final class OutputExpiry {
   private static final long ROUND_MS_MAX = 20_000;
   private static final int PAGE_RUNS = 10_000;
@@ -62,10 +59,7 @@ final class OutputExpiry {
     return replica.read(state -> view.apply(state.readyQueues().quotas().stored()));
   }
 
-  /**
-   * Sums, by namespace, the output bytes of runs that outlive the default retention, such as those
-   * of a job with its own retention.
-   */
+  /** Sums, by namespace, the output bytes of runs that outlive the default retention. */
   private SortedMap<String, Long> retained(long untilMs) {
     Map<String, Long> countedFromMs = read(stored -> stored.countedFromMs(untilMs));
     RunFilter old = RunFilter.of(NameFilter.ANY, Set.of(), new TimeRange(0, untilMs + 1));

@@ -25,18 +25,12 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A server's data directory, which is private (0700) and locked by one server at a time. This class
- * defines its file names.
- */
+/** A server's data directory, which is private (0700) and locked by one server at a time. */
 public final class DataDir implements AutoCloseable {
   /** A marker file that exists while the history lacks some earlier runs. */
   public static final String HISTORY_GAP = "history.gap";
 
-  /**
-   * A marker file that says this server founded its cluster. It lets the server start even though
-   * its configuration has a {@code join} list, which would otherwise be rejected.
-   */
+  /** A marker file that lets a cluster's founder start although it has a {@code join} list. */
   public static final String FOUNDED_WITH_JOIN = "founded-with-join";
 
   public static final String BLOBS = "blobs";
@@ -72,10 +66,7 @@ public final class DataDir implements AutoCloseable {
     this.lock = lock;
   }
 
-  /**
-   * Creates the directory if needed, and locks it. The lock is released when the process ends for
-   * any reason.
-   */
+  /** Creates the directory if needed, and locks it until it is closed or the process ends. */
   public static DataDir take(Path path) throws IOException, TakenException, StartException {
     Path root = open(path);
     FileChannel file =
@@ -177,8 +168,7 @@ public final class DataDir implements AutoCloseable {
   /** Completes a restore or a recovery: the directory is now that of a cluster's first server. */
   public void becomeFounder() throws IOException {
     Files.deleteIfExists(root.resolve(ConfigLoader.MEMBER));
-    // The configuration may still list the old servers under "join". This marker keeps the next
-    // start from being rejected as a founder that tries to join another cluster.
+    // The configuration may still list the old servers under "join".
     mark(FOUNDED_WITH_JOIN);
     Files.deleteIfExists(root.resolve(CONDEMNED));
   }
@@ -251,7 +241,6 @@ public final class DataDir implements AutoCloseable {
     return Files.exists(file) ? Optional.of(Files.readString(file)) : Optional.empty();
   }
 
-  /** Whether this directory belongs to the server that founded the cluster. */
   public boolean founded() throws IOException {
     return member().equals(ConfigLoader.FOUNDER);
   }
@@ -264,8 +253,7 @@ public final class DataDir implements AutoCloseable {
   /** Initializes the directory for a server that joins an existing cluster. */
   public void join(String member, byte[] clusterKey) throws IOException {
     write(ConfigLoader.MEMBER, (member + "\n").getBytes(StandardCharsets.UTF_8), true);
-    // Marks the run history as incomplete, so that runs that ended before this server joined are
-    // fetched from the other servers.
+    // Runs that ended before this server joined must be fetched from the other servers.
     write(HISTORY_GAP, new byte[0], true);
     // Written last, because the directory counts as new until this file exists.
     write("server.key", clusterKey, true);
@@ -287,9 +275,7 @@ public final class DataDir implements AutoCloseable {
     return key;
   }
 
-  /**
-   * Replaces a file without fsync, because facts about a running process need not survive a reboot.
-   */
+  /** Skips fsync, because facts about a running process need not survive a reboot. */
   private void replace(String name, String text) throws IOException {
     write(name, text.getBytes(StandardCharsets.UTF_8), false);
   }

@@ -29,10 +29,7 @@ import java.util.function.Function;
 
 /** Builds the Raft layer: the log on this server's disk, and the replica that applies it. */
 public final class Raft {
-  /**
-   * The heap size as a multiple of the memory limit for live runs. Snapshots, entries in flight and
-   * responses need the rest.
-   */
+  /** Live runs get a third of the heap. Snapshots, entries and responses need the rest. */
   private static final int HEAP_PER_LIVE_BYTE = 3;
 
   private static final long TICK_MS = 50;
@@ -114,10 +111,7 @@ public final class Raft {
     ticker.again(this::tick, TICK_MS);
   }
 
-  /**
-   * Runs the replica's periodic work, and returns the milliseconds until the next call. The delay
-   * is longer while the Raft log is idle, but timers still fire on time.
-   */
+  /** Returns the next delay in ms. It is longer on an idle log, but timers still fire on time. */
   private long tick() {
     replica.tick();
     unchangedTicks = replica.index() == indexAtLastTick ? unchangedTicks + 1 : 0;

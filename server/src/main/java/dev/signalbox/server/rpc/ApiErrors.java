@@ -49,11 +49,7 @@ public final class ApiErrors {
             .formatted(Quoting.quote(job)));
   }
 
-  /**
-   * The error for an unregistered job.
-   *
-   * @param hint a sentence that suggests a similar name; may be empty
-   */
+  /** The hint is a sentence that suggests a similar name, or empty. */
   public static ServiceException noSuchJob(String name, String hint) {
     return new ServiceException(
         ErrorCode.JOB_NOT_FOUND,
@@ -90,11 +86,7 @@ public final class ApiErrors {
         ErrorCode.SPEC_INVALID, more > 0 ? text + "; and " + more + " more" : text);
   }
 
-  /**
-   * Lists a document's problems with their positions. Uses the first problem's error code.
-   *
-   * @param name the document's name; may be empty
-   */
+  /** Uses the first problem's error code. The document's name may be empty. */
   public static ServiceException badDocument(
       String name, List<dev.signalbox.jobfile.yaml.Problem> problems) {
     String text =
@@ -147,7 +139,6 @@ public final class ApiErrors {
     };
   }
 
-  /** Translates a rejection about a queue or concurrency limit into an API error. */
   private static ServiceException ofLimit(Decision.Rejected rejected, String value) {
     return switch (rejected.reason()) {
       case UNKNOWN_QUEUE ->
@@ -210,8 +201,7 @@ public final class ApiErrors {
       case FEATURE_LEVEL -> notFinalized(rejected.detail());
       case AUTH_CHANGED, TOO_MANY_AUTH_RECORDS -> AuthErrors.rejected(rejected);
       case NO_VARIABLE -> ServiceException.of(ErrorCode.Status.NOT_FOUND, rejected.detail());
-      // Only internal commands are rejected for these reasons, so seeing one for a client's command
-      // is a bug.
+      // Only internal commands are rejected for these reasons.
       case UNKNOWN_WORKER, WORKER_FULL, QUEUE_FULL, TASK_NOT_READY, STALE_FENCE, ABANDONED ->
           internal(new IllegalStateException(rejected.toString()));
     };
@@ -234,7 +224,6 @@ public final class ApiErrors {
         detail + ". Upgrade all servers and workers, then run: signalbox cluster upgrade finalize");
   }
 
-  /** Translates a rejected change of a secret or variable. */
   public static ServiceException ofValue(SharedValue.Kind kind, Decision.Rejected rejected) {
     String what = rejected.detail();
     boolean secret = kind == SharedValue.Kind.SECRET;

@@ -55,10 +55,7 @@ public enum CallKind {
         && rpc.getInputType().findFieldByName("data") != null;
   }
 
-  /**
-   * The web UI, signalbox doctor and token verifiers call these often, so they must not count
-   * against the login rate limit.
-   */
+  /** The web UI, doctor and token verifiers call these too often for the login rate limit. */
   private static boolean isPublicRead(Operation operation) {
     return operation.name().equals("signalbox.v1.Auth/GetLoginOptions")
         || operation.name().equals("signalbox.v1.Doctor/GetTime")

@@ -49,9 +49,7 @@ public final class CallMetrics implements CallObserver {
 
   private int room;
 
-  /**
-   * Uses at most a third of the series limit, plus one overflow series per protocol and outcome.
-   */
+  /** Uses at most a third of the limit, plus one overflow series per protocol and outcome. */
   public CallMetrics(int seriesMax) {
     room = seriesMax / 3;
   }
@@ -70,10 +68,7 @@ public final class CallMetrics implements CallObserver {
     }
   }
 
-  /**
-   * The operation's name as a metric label. Admins can call arbitrary method names through the
-   * Armada proxy, so those share one label value.
-   */
+  /** Admins can call any method name through the Armada proxy, so those share one label. */
   private static String nameOf(Operation operation) {
     return operation.rpc() == null
             && operation.rule().getPermission() == Permission.PERMISSION_ADMIN
@@ -109,8 +104,7 @@ public final class CallMetrics implements CallObserver {
     return (rpc == null || !(rpc.isServerStreaming() || rpc.isClientStreaming()))
         && !UNTIMED.contains(name)
         && !name.startsWith("grpc.reflection.")
-        // Over HTTP, this operation also downloads artifact files. Its duration then depends on
-        // their size, so it is not timed.
+        // Over HTTP, this operation also downloads artifacts of any size.
         && !(key.protocol().equals("http") && name.equals(DOWNLOAD));
   }
 

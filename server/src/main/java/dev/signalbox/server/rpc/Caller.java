@@ -29,7 +29,6 @@ public record Caller(Kind kind, String name, String tokenId, Grants grants) {
   /** The id of the owner token in a data directory. It is not replicated, and cannot be revoked. */
   public static final String OWNER_TOKEN_ID = "0".repeat(2 * Credential.ID_BYTES);
 
-  /** How a caller was identified. */
   public enum Kind {
     ANONYMOUS,
     /** Identified by an API token or a login session. */
@@ -48,12 +47,7 @@ public record Caller(Kind kind, String name, String tokenId, Grants grants) {
     return !tokenId.isEmpty() && !tokenId.equals(OWNER_TOKEN_ID);
   }
 
-  /**
-   * Checks a role.
-   *
-   * @param namespace {@link Grants#EVERY} to require it in all of them
-   * @throws ServiceException if the caller lacks it
-   */
+  /** Throws unless the caller has the role. {@link Grants#EVERY} stands for all namespaces. */
   public void require(Role role, String namespace) {
     if (!grants.allows(role, namespace)) {
       throw AuthErrors.lacks(this, Grants.text(role, namespace));

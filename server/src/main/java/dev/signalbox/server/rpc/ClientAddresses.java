@@ -5,18 +5,11 @@ import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/**
- * Finds the address of a call's client.
- *
- * @param trusted the proxies whose X-Forwarded-For header is believed
- */
+/** Finds a call's client address, using X-Forwarded-For only from trusted proxies. */
 public record ClientAddresses(Predicate<InetAddress> trusted) {
   private static final Pattern WITH_PORT = Pattern.compile("(\\[.*]|[0-9.]+):[0-9]+");
 
-  /**
-   * Reads X-Forwarded-For from the right, up to the first untrusted address. The client can forge
-   * anything further left.
-   */
+  /** Stops at the rightmost untrusted address: the client can forge anything further left. */
   public InetAddress of(Arrival arrival) {
     InetAddress client = arrival.connection().remote().getAddress();
     if (!trusted.test(client)) {

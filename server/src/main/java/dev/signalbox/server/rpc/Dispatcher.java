@@ -65,10 +65,7 @@ public final class Dispatcher {
     throttle = limits;
   }
 
-  /**
-   * Sets the barrier by which calls wait for up-to-date state. Must be called before the
-   * authenticator is available, because calls proceed from then on.
-   */
+  /** Must be called before the authenticator is available, because calls proceed from then on. */
   public void readThrough(ReadBarrier reads) {
     barrier = reads;
   }
@@ -185,8 +182,7 @@ public final class Dispatcher {
 
     private Caller confirm() {
       boolean fresh = passBarrier().join();
-      // Clears the caller first. If the token is rejected this time, the audit log must not
-      // attribute the call to its holder.
+      // If the token is rejected now, the audit log must not attribute the call to its holder.
       caller = Caller.NOBODY;
       caller = identify(true).orElseThrow();
       Authorizer.check(operation, caller);
@@ -200,11 +196,7 @@ public final class Dispatcher {
       return new CallContext(caller, client, sizing, blocking, provisional);
     }
 
-    /**
-     * Continues after {@link #admit} has returned false.
-     *
-     * @param admit receives whether its thread may block
-     */
+    /** Continues after {@link #admit} returned false. The callback learns whether it may block. */
     public void resume(Executor blocking, Consumer<Boolean> admit) {
       if (awaitsBarrier) {
         awaitsBarrier = false;
@@ -232,10 +224,7 @@ public final class Dispatcher {
       return !kind.mayChange() || operation.rule().getAllowsStale();
     }
 
-    /**
-     * Whether this server failed to catch up with the leader for this call, so that the response
-     * may be out of date.
-     */
+    /** Whether the read barrier failed, so that the response may be out of date. */
     public boolean stale() {
       CompletableFuture<Boolean> started = passed;
       return started != null && !started.getNow(true);
@@ -301,10 +290,7 @@ public final class Dispatcher {
       }
     }
 
-    /**
-     * Retains the first response of a call that changes state, for the audit log. Ignores all other
-     * responses.
-     */
+    /** Retains the first response of a write, for the audit log. */
     public void responded(Object message) {
       if (kind.mayChange() && response == null) {
         response = message;

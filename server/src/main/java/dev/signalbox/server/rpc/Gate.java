@@ -49,11 +49,7 @@ public final class Gate {
     return lastArrivalNs;
   }
 
-  /**
-   * Lets a user's call in.
-   *
-   * @throws ServiceException while the server is starting
-   */
+  /** Admits a user's call, or throws {@link ServiceException} while the server is starting. */
   public void enter() {
     lastArrivalNs = System.nanoTime();
     if (!open.isDone()) {

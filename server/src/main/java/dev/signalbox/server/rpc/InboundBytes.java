@@ -18,9 +18,6 @@ public final class InboundBytes {
   private final long max;
   private final AtomicLong held = new AtomicLong();
 
-  /**
-   * @param max the limit in bytes for all requests together
-   */
   public InboundBytes(long max) {
     this.max = max;
   }
@@ -46,11 +43,7 @@ public final class InboundBytes {
 
     private Request() {}
 
-    /**
-     * Counts more received bytes.
-     *
-     * @throws ServiceException if the total exceeds the limit; the caller must abort the request
-     */
+    /** Throws {@link ServiceException} beyond the limit. The caller must then abort the request. */
     public synchronized void received(long more) {
       if (closed) {
         return;

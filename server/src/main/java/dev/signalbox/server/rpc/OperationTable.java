@@ -15,11 +15,7 @@ import java.util.function.Supplier;
 
 /** Every RPC that this server serves, with its handler. Filled once, before the ports use it. */
 public final class OperationTable {
-  /**
-   * A row of the table.
-   *
-   * @param operation read on first use, because descriptors would slow the server's start
-   */
+  /** The operation is read on first use, because descriptors would slow the server's start. */
   public record Entry<A, B>(
       MethodDescriptor<A, B> method, Supplier<Operation> operation, Handler<A, B> handler) {}
 
@@ -51,10 +47,7 @@ public final class OperationTable {
     add(method, handler);
   }
 
-  /**
-   * Adds a handler for a frequent write as an {@link OptimisticWrite}, which usually need not wait
-   * for this server to catch up with the leader first.
-   */
+  /** Adds a frequent write as an {@link OptimisticWrite}, which usually skips the read barrier. */
   public <A, B> void optimistic(MethodDescriptor<A, B> method, OptimisticWrite.Work<A, B> work) {
     Handler.Unary<A, B> handler = (call, request) -> OptimisticWrite.handle(work, call, request);
     entries.add(

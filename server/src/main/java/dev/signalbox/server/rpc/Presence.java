@@ -17,9 +17,7 @@ public final class Presence {
   /** For a transport that reports disconnects without being asked. */
   public Presence() {}
 
-  /**
-   * @param watch starts detecting a disconnect; called when the handler first waits
-   */
+  /** {@code watch} starts detecting a disconnect, and is called when the handler first waits. */
   public Presence(Consumer<Presence> watch) {
     this.watch = watch;
   }

@@ -1,9 +1,6 @@
 package dev.signalbox.server.rpc;
 
-/**
- * Reports a failed or cancelled run as the error of a gRPC call, for clients that cannot read the
- * state of a run.
- */
+/** Reports a failed or cancelled run as a gRPC error, for clients that cannot read its state. */
 public final class ProgramEnded extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

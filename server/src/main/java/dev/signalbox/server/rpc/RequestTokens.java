@@ -23,10 +23,7 @@ public final class RequestTokens {
     return operation.name().equals(RUN) || operation.name().equals(FETCH);
   }
 
-  /**
-   * Extracts the credential from a SQLFlow request: the user's token for the Run RPC, or the job id
-   * for the Fetch RPC.
-   */
+  /** The credential of a SQLFlow request: the user's token for Run, or the job id for Fetch. */
   public static Optional<String> of(@Nullable Object request) {
     String text =
         switch (request) {

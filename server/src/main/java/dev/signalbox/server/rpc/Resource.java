@@ -18,11 +18,7 @@ public record Resource(String kind, List<String> names) {
     names = List.copyOf(names);
   }
 
-  /**
-   * Expands a resource template ({@link OperationRule#getResource}) with the request's fields.
-   *
-   * @param request null if it has not been read
-   */
+  /** Expands {@link OperationRule#getResource} with the request, which is null if unread. */
   static Resource of(String template, @Nullable Message request) {
     String[] parts = template.split("/", 2);
     if (parts.length == 1) {

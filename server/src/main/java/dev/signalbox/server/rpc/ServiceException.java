@@ -9,10 +9,7 @@ import io.grpc.Status;
 public final class ServiceException extends RuntimeException implements Coded {
   private static final long serialVersionUID = 1L;
 
-  /**
-   * The maximum length of an error text. gRPC sends it in a header, and limits all headers to 8
-   * KiB.
-   */
+  /** gRPC sends the text in a header, and limits all headers to 8 KiB. */
   private static final int TEXT_CHARS_MAX = 2_000;
 
   private final ErrorCode.Status status;
@@ -103,11 +100,7 @@ public final class ServiceException extends RuntimeException implements Coded {
     return Long.toString(Math.ceilDiv(retryAfterMs, 1_000));
   }
 
-  /**
-   * Names a rejected token for the audit log.
-   *
-   * @param holder empty unless the caller has shown the token's secret
-   */
+  /** Names a rejected token for the audit log. The holder is empty unless its secret matched. */
   public ServiceException withToken(String id, String holder) {
     tokenId = id;
     tokenHolder = holder;

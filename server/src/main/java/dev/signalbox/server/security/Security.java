@@ -58,10 +58,7 @@ public final class Security {
   private final RateLimiter limiter;
   private final IssuerService issuer;
 
-  /**
-   * Creates the security components. Must run before the first call to another server, because it
-   * sets up TLS for those calls.
-   */
+  /** Must run before the first call to another server, because it sets up TLS for those calls. */
   public Security(ServerContext context, ServerKeys keys, Cluster cluster, RunHistory history)
       throws IOException {
     this.context = context;
@@ -88,10 +85,7 @@ public final class Security {
     limiter = new RateLimiter(store::now, addresses, System::nanoTime);
   }
 
-  /**
-   * Attaches the audit log and the rate limiter to the dispatcher. Call it before the ports are
-   * opened: resources close in reverse order, and the audit log must outlive the ports.
-   */
+  /** Call it before the ports open, so that the audit log is closed after them. */
   public void observe(Dispatcher dispatcher) {
     dispatcher.observe(audit.observer());
     dispatcher.observe(limiter);
@@ -155,10 +149,7 @@ public final class Security {
     audit.register(table);
   }
 
-  /**
-   * Starts the periodic security tasks. They also run during the log replay, because authentication
-   * may have been enabled while this server was down.
-   */
+  /** Also runs during replay: authentication may have been enabled while this server was down. */
   public void start(Dispatcher dispatcher) {
     // Two threads, so that aborting calls with expired credentials never waits for another server.
     Ticker own = context.newTicker("security");

@@ -65,11 +65,7 @@ public record Services(
     FileService files,
     LimitService limits,
     ClusterService cluster) {
-  /**
-   * The services' dependencies on lower layers. Tests supply an in-memory server.
-   *
-   * @param blocking runs blocking work
-   */
+  /** The services' dependencies on lower layers. Tests supply an in-memory server. */
   public record Backend(
       ReplicatedState replica,
       Proposals proposals,

@@ -33,10 +33,7 @@ final class Age {
 
   private Age() {}
 
-  /**
-   * Throws unless all recipients are public keys. The message never quotes a recipient, because it
-   * may be a private key.
-   */
+  /** Throws unless all are public keys. The error quotes none, since one may be a private key. */
   static void check(List<String> recipients) {
     if (recipients.size() > RECIPIENTS_MAX) {
       throw ApiErrors.badRequest("a backup can have at most " + RECIPIENTS_MAX + " recipients");
@@ -118,10 +115,7 @@ final class Age {
     }
   }
 
-  /**
-   * A channel whose reads fill the buffer unless the stream ends. The age decryption library relies
-   * on that, but a pipe can return short reads.
-   */
+  /** Fills the buffer on each read, as the age library requires. A pipe can return short reads. */
   private record FullReads(InputStream in) implements ReadableByteChannel {
     @Override
     public int read(ByteBuffer into) throws IOException {

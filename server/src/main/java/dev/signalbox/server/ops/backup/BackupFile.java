@@ -36,7 +36,6 @@ public final class BackupFile {
   private static final int CHECKSUM_BYTES = 32;
   private static final int BUFFER_BYTES = 1 << 16;
 
-  /** Takes the parts of a backup in order. */
   interface Parts {
     void add(BackupPart part) throws IOException;
   }
@@ -256,10 +255,7 @@ public final class BackupFile {
         ErrorCode.BACKUP_INVALID, name + " " + problem + ". Nothing was changed");
   }
 
-  /**
-   * Streams the bytes between the header and the final checksum. The size is unknown, so it reads
-   * ahead to find the end.
-   */
+  /** The bytes between the header and the checksum. Reads ahead, because the size is unknown. */
   private static final class Body extends InputStream {
     private final InputStream in;
     private final MessageDigest digest = Hashes.sha256();

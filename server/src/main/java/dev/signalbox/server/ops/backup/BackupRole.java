@@ -11,10 +11,7 @@ import dev.signalbox.server.rpc.Caller;
 import dev.signalbox.wire.doctor.Checks;
 import java.util.List;
 
-/**
- * Restricts a caller who is not a cluster admin: it must not read a backup, or the names of
- * namespaces and runs.
- */
+/** Hides a backup's content, and the names of namespaces and runs, from all but cluster admins. */
 final class BackupRole {
   private BackupRole() {}
 

@@ -33,10 +33,7 @@ import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Serves the backup settings. On the leader, it starts the scheduled backups and alerts when they
- * fail.
- */
+/** Serves the backup settings. On the leader, starts scheduled backups and alerts on failures. */
 public final class BackupSchedule {
   private static final Logger LOG = LoggerFactory.getLogger(BackupSchedule.class);
   private static final int KEEP_DEFAULT = 7;
@@ -181,8 +178,7 @@ public final class BackupSchedule {
   }
 
   /**
-   * On the leader, updates the backup alert and starts a backup if one is due. Called periodically;
-   * does not block.
+   * On the leader, updates the alert and starts a due backup. Called periodically; never blocks.
    */
   public void round(Executor blocking) {
     if (!replica.leads()) {

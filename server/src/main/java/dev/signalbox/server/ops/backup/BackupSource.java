@@ -125,8 +125,7 @@ public record BackupSource(
     try (OutputStream out = pieces(parts, BackupPart.Builder::setState)) {
       state.write(out);
     }
-    // Keys are read after the state, so that a concurrent rotation cannot leave the backup without
-    // a needed key.
+    // Read after the state, so a concurrent rotation cannot leave the backup without a needed key.
     ByteString rotated = keys.rotated();
     if (!rotated.isEmpty()) {
       parts.add(BackupPart.newBuilder().setSecretKeys(rotated).build());
@@ -190,10 +189,7 @@ public record BackupSource(
     return new Pieces(piece -> parts.add(field.apply(BackupPart.newBuilder(), piece).build()));
   }
 
-  /**
-   * Attaches the job's files (assets) only to the first finished run that uses them, so that they
-   * are written once.
-   */
+  /** Attaches assets only to the first finished run that uses them, so they are written once. */
   private Run withNewAssets(Run run, Set<String> written) {
     int known = written.size();
     if (run.state().terminal()) {

@@ -27,10 +27,7 @@ import java.util.stream.Stream;
 
 /** A directory or bucket path that holds backups, which are named by their start time. */
 abstract class BackupStore implements AutoCloseable {
-  /**
-   * The suffix of the marker file beside an incomplete backup. A marker is used because S3 objects
-   * cannot be renamed.
-   */
+  /** The suffix of a marker file beside an incomplete backup. S3 objects cannot be renamed. */
   static final String INCOMPLETE = ".incomplete.txt";
 
   private static final int NOTE_BYTES_MAX = 64 << 10;
@@ -99,10 +96,7 @@ abstract class BackupStore implements AutoCloseable {
     return new Newest(Optional.empty(), passedOver);
   }
 
-  /**
-   * Describes what an incomplete backup lacks. An unreadable marker file must not prevent the
-   * restore of another backup.
-   */
+  /** What an incomplete backup lacks. An unreadable marker must not prevent another's restore. */
   private String lack(String name) {
     try (InputStream in = read(name + INCOMPLETE)) {
       String note = new String(in.readNBytes(NOTE_BYTES_MAX), StandardCharsets.UTF_8);

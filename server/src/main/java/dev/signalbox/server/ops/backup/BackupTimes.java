@@ -28,9 +28,7 @@ public record BackupTimes(BackupPlan plan, BackupProgress progress, long nowMs) 
     return after(Math.max(credible(plan.sinceMs()), credible(progress.storedMs())));
   }
 
-  /**
-   * The time of the next backup. A failed or interrupted one is retried with exponential backoff.
-   */
+  /** The time of the next backup. A failed or interrupted one has exponential backoff. */
   long nextMs() {
     long owedMs = plan.paused() ? NEVER : owedMs();
     long triedMs = credible(progress.triedMs());

@@ -57,7 +57,7 @@ public final class Backups {
   private final DatabaseHolder holder;
   private final S3Config s3;
   private final BackupSchedule schedule;
-  private final Semaphore turn = new Semaphore(1);
+  private final Semaphore writePermit = new Semaphore(1);
 
   public Backups(OtherServers others, BackupSource source, S3Config s3) {
     this.self = others.self();
@@ -135,10 +135,7 @@ public final class Backups {
     }
   }
 
-  /**
-   * Requests a backup from another server and streams its chunks to the client. Returns the
-   * backup's summary, which is empty if that server's release is too old to send one.
-   */
+  /** Relays another server's backup. The summary is empty if its release is too old to send one. */
   private BackupSummary relay(
       Channel channel, BackupRequest request, Consumer<BackupChunk> client) {
     Iterator<BackupChunk> chunks;
@@ -229,8 +226,7 @@ public final class Backups {
       try {
         store.prune(settings.getKeep(), name);
       } catch (IOException e) {
-        // Failing to delete old backups only causes a warning, because a bucket may forbid deletion
-        // on purpose.
+        // Only a warning, because a bucket may forbid deletion on purpose.
         LOG.warn("event=old-backups-not-deleted cause=\"{}\"", reason(e));
       }
       return summary.build();
@@ -256,8 +252,7 @@ public final class Backups {
             out -> {
               write(request, summary, out, waiting);
               if (summary.getFailuresCount() > 0) {
-                // Writes the "incomplete" marker file before the backup file appears, so that a
-                // restore never mistakes this backup for a complete one.
+                // The marker comes first, so a restore never takes this backup for complete.
                 byte[] text =
                     (String.join("\n", summary.getFailuresList()) + "\n")
                         .getBytes(StandardCharsets.UTF_8);
@@ -283,13 +278,13 @@ public final class Backups {
                 summary.addFailures(
                     "the databases on %s, which also has the label %s"
                         .formatted(other.id(), Labels.DEFAULT_DATABASE)));
-    if (!turn.tryAcquire()) {
+    if (!writePermit.tryAcquire()) {
       throw rejected("another backup is running on " + self + "; try again when it has ended");
     }
     try {
       source.write(request, summary, out, waiting);
     } finally {
-      turn.release();
+      writePermit.release();
     }
     summary
         .getFailuresList()

@@ -35,8 +35,7 @@ record DatabaseHolder(Replica replica, OtherServers others) {
   }
 
   <T> T call(Supplier<T> here, Function<Channel, T> there) throws UnavailableException {
-    // Waits until this server's state is up to date. The API dispatcher normally does that, but not
-    // for calls relayed by another server.
+    // The dispatcher does not wait for current state when another server relays the call.
     replica.barrier().await();
     if (replica.alone()) {
       return here.get();

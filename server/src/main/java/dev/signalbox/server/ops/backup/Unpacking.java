@@ -37,8 +37,6 @@ public final class Unpacking {
 
   /**
    * The contents of a backup that are returned to the caller instead of being written to files.
-   *
-   * @param hasOutputs whether the backup contained any task output
    * @param summary empty if the backup was written by a release without summaries
    */
   public record Unpacked(
@@ -84,18 +82,14 @@ public final class Unpacking {
     }
     for (String namespace : databases.pendingNamespaces()) {
       if (!summary.getDatabasesList().contains(namespace)) {
-        // The backup's summary does not list this database as complete, so its partial copy is
-        // discarded.
+        // The summary lists only complete databases, so this copy is partial.
         databases.discardPending(namespace);
       }
     }
     return new Unpacked(key, secretKeys, state(), hasOutputs, auditEntries, summary.build());
   }
 
-  /**
-   * Writes a notice as the output of running attempts. A backup lacks their output, and they must
-   * not appear to have printed nothing.
-   */
+  /** A backup lacks the output of running attempts. A notice keeps them from appearing silent. */
   private void explainRunningAttempts(Run run) throws IOException {
     for (int task = 0; task < run.tasks().size(); task++) {
       Optional<Attempt> live = run.task(task).live();

@@ -42,10 +42,7 @@ final class CapacityChecks {
             "Delete what signalbox namespace usage NAME lists. Or raise its policy's --state-max, or else the heap of every server.");
   }
 
-  /**
-   * Reports how workers enforce resource limits. Enforcement by process monitoring is normal on a
-   * laptop, so it causes a warning only if quotas rely on it.
-   */
+  /** Enforcement without cgroups is normal on a laptop, so it warns only if quotas rely on it. */
   private static Check enforcement(State state, ClusterInfo cluster) {
     Map<String, List<String>> workers = new TreeMap<>();
     List<String> old = new ArrayList<>();

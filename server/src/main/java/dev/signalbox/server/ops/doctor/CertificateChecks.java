@@ -207,8 +207,7 @@ final class CertificateChecks {
   }
 
   /**
-   * Checks that the certificate covers a configured host. One match is enough: the other hosts may
-   * belong to a proxy, or be used only between servers.
+   * One covered host is enough: the others may belong to a proxy, or be internal to the cluster.
    */
   static Optional<Check> coverage(List<String> names, List<String> hosts) {
     if (names.isEmpty()) {
@@ -261,11 +260,7 @@ final class CertificateChecks {
     }
   }
 
-  /**
-   * Checks whether access to the server is protected.
-   *
-   * @param exposed its addresses that other machines can reach
-   */
+  /** Checks access control. Other machines can reach the {@code exposed} addresses. */
   static Check security(boolean hasCa, boolean enforced, List<Address> exposed) {
     if (enforced) {
       return Checks.ok("security", "every call needs a token or a certificate");

@@ -101,9 +101,7 @@ record DataSourceChecks(ServerConfig config, boolean inServer) {
     return settings;
   }
 
-  /**
-   * Whether a setting names a variable that this process lacks, although the server may have it.
-   */
+  /** Whether a setting names a variable that this process lacks, though the server may have it. */
   static boolean isUnsetVariable(String reference) {
     return reference.startsWith("env:")
         && System.getenv(reference.substring("env:".length())) == null;

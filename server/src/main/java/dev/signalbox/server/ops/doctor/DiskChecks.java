@@ -88,10 +88,7 @@ final class DiskChecks {
         : Checks.ok("inodes", summary);
   }
 
-  /**
-   * Tests and times writes to a temporary file in the directory. The file is unlinked as soon as it
-   * is open, so not even a crash leaves it behind.
-   */
+  /** Times writes to a file that is unlinked once open, so not even a crash leaves it behind. */
   private static Check write(Path directory) {
     try (FileChannel file =
         FileChannel.open(

@@ -48,11 +48,7 @@ public record DoctorService(Self self, Archiver archiver, Cluster cluster) {
 
   private static final Duration DESCRIBE_TIMEOUT = Duration.ofSeconds(8);
 
-  /**
-   * This server.
-   *
-   * @param supervisorPid 0 while no supervisor is connected
-   */
+  /** This server. The pid is 0 while no supervisor is connected. */
   public record Self(String id, ServerConfig config, ServerTls tls, LongSupplier supervisorPid) {}
 
   public void register(OperationTable table) {
@@ -101,8 +97,7 @@ public record DoctorService(Self self, Archiver archiver, Cluster cluster) {
       probes.start("server", busy, () -> collect(other, request, probes.timeout()));
     }
     List<Check> ofServers = probes.results();
-    // The cluster-wide checks run last, so that the leader has had time to notice a server that did
-    // not respond above.
+    // These run last, so the leader has had time to notice a server that did not respond above.
     Probes ofCluster = new Probes(DESCRIBE_TIMEOUT);
     ofCluster.start("quorum", busy, () -> ClusterChecks.judge(cluster.admin().describe(), true));
     ofCluster.start("state", busy, this::checkState);
@@ -173,10 +168,7 @@ public record DoctorService(Self self, Archiver archiver, Cluster cluster) {
         .withDeadline(Deadline.after(timeout.toMillis(), TimeUnit.MILLISECONDS));
   }
 
-  /**
-   * Runs this server's own health checks. Also adds the offsets of the other servers' clocks to
-   * {@code clocks}.
-   */
+  /** Also adds the offsets of the other servers' clocks to {@code clocks}. */
   private List<Check> checkSelf(Duration timeout, Map<String, ClockOffset> clocks)
       throws InterruptedException {
     ServerConfig config = self.config();
@@ -198,8 +190,7 @@ public record DoctorService(Self self, Archiver archiver, Cluster cluster) {
     ServerConfig config = self.config();
     AuthState auth = cluster.replica().state().auth();
     Optional<X509Certificate> issued = Optional.ofNullable(self.tls().certificates().get("node"));
-    // Also reads the marker file that says authentication is enforced: without a leader, the Raft
-    // log may not have been replayed, so the state may be stale.
+    // Also reads the marker file, because without a leader the state may be stale.
     boolean enforced = auth.enforced() || new TlsDirectory(config.dataDir()).enforced();
     List<Check> checks = new ArrayList<>();
     checks.add(

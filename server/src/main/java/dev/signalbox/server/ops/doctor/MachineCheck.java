@@ -32,9 +32,7 @@ import java.util.concurrent.TimeUnit;
 public final class MachineCheck {
   public static final String COMMAND = "check-machine";
 
-  /**
-   * The start of the ephemeral port range. A server that last used such a port can choose another.
-   */
+  /** A server that last used an ephemeral port can choose another. */
   private static final int EPHEMERAL_PORT_MIN = 32_768;
 
   private final ServerConfig config;
@@ -187,10 +185,7 @@ public final class MachineCheck {
     return checks;
   }
 
-  /**
-   * Returns the listen address to check. If doctor was not given the server's configuration,
-   * guesses it from the file that records where the server last listened.
-   */
+  /** The address to check. Without a configuration, guesses from where the server last listened. */
   private Address address(int line, Address ofConfig) {
     List<String> last = Disk.lines(dataDir.resolve(ConfigLoader.LAST_ADDRESSES));
     if (configured || last.size() != 2) {

@@ -20,10 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/**
- * Checks the replicated state: calendars, tokens, worker certificates, and tasks that no worker can
- * run.
- */
+/** Checks calendars, tokens, worker certificates, and tasks that no worker can run. */
 final class StateChecks {
   private static final long TOKEN_NOTICE_MS = Duration.ofDays(14).toMillis();
 
@@ -97,10 +94,7 @@ final class StateChecks {
             "Start or undrain a worker with these labels and resources (see signalbox workers), raise the quota that is named, or correct the task.");
   }
 
-  /**
-   * Warns about expiring tokens. Short-lived tokens get less notice, and tokens with a replacement
-   * of the same name get none.
-   */
+  /** Warns of expiry: later for short-lived tokens, never if one of the same name lasts. */
   static Check tokens(List<ApiToken> all, long nowMs) {
     List<ApiToken> active =
         all.stream()

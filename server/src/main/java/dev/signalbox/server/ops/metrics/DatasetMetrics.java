@@ -31,8 +31,7 @@ final class DatasetMetrics {
         "signalbox_dataset_pending_updates",
         "Updates that have not started a run yet, counted for each job.",
         datasets.inboxes().mapToLong(Inbox::updateCount).sum());
-    // A scrape has a limit on time series. Datasets use at most half of what remains, leaving the
-    // rest for job metrics.
+    // Datasets use at most half of the remaining time series, leaving the rest for jobs.
     List<Freshness> shown =
         strictest.values().stream()
             .sorted(urgency)

@@ -29,10 +29,7 @@ public final class DiskMetrics {
   private static final String OTHER = "other";
   private static final long PAUSE_NS_MIN = TimeUnit.MINUTES.toNanos(1);
 
-  /**
-   * The pause between measurements as a multiple of their duration, which limits them to 1% of the
-   * time.
-   */
+  /** Limits measuring to 1% of the time. */
   private static final int PAUSE_FACTOR = 100;
 
   private static final long FIRST_WAIT_MS = 2_000;

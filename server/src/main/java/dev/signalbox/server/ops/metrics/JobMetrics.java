@@ -24,9 +24,6 @@ record JobMetrics(StateMetrics.Reader replica, long nowMs) {
 
   private static final long OVERDUE_MS = 60_000;
 
-  /**
-   * @param scheduled whether it has a schedule and is not paused
-   */
   private record Job(
       String name, JobResult result, boolean scheduled, long overdueMs, long unsuccessfulMs) {
     /** Sort key for when the series limit omits jobs: jobs that could need an alert come first. */

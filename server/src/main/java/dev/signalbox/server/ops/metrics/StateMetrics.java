@@ -20,7 +20,7 @@ import java.util.function.LongSupplier;
  * number of them, so they get only the time series that remain under the scrape's limit. Totals
  * still include the omitted items.
  */
-public final class StateMetrics {
+public record StateMetrics(Reader replica, LongSupplier wallClockMs) {
   private static final int SERIES_PER_WORKER = 2;
   private static final int SERIES_PER_QUEUE = 4;
   private static final int SERIES_PER_POOL = 3;
@@ -32,13 +32,7 @@ public final class StateMetrics {
 
   private record Worker(String id, int slots, int used, boolean drained) {}
 
-  private final Reader replica;
-  private final LongSupplier wallClockMs;
-
-  public StateMetrics(Reader replica, LongSupplier wallClockMs) {
-    this.replica = replica;
-    this.wallClockMs = wallClockMs;
-  }
+  
 
   public void collect(Scrape scrape) {
     State state = replica.read(all -> all);
@@ -147,10 +141,7 @@ public final class StateMetrics {
     scrape.omitted("pool", all.size() - shown.size());
   }
 
-  /**
-   * Finds each queue's oldest waiting run, without a lock. Runs are ordered oldest first, so the
-   * search can end early.
-   */
+  /** Takes no lock. Runs are ordered oldest first, so the search can end early. */
   private static Map<String, Long> oldestWaitingMs(State state, long queuesWithWaiting) {
     Map<String, Long> oldest = new HashMap<>();
     for (Run run : state.runs().values()) {

@@ -51,10 +51,7 @@ public interface Bucket extends AutoCloseable {
   /** The objects whose keys start with the prefix, in the order of their keys. */
   List<Item> list(String prefix) throws IOException;
 
-  /**
-   * Lists the next page of objects after a key, or the first page for an empty key. Returns an
-   * empty list at the end.
-   */
+  /** The page after a key, or the first page for an empty key. The list is empty at the end. */
   List<Item> page(String prefix, String afterKey) throws IOException;
 
   /** Succeeds if the object does not exist. */

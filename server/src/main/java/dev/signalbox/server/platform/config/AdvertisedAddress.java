@@ -6,17 +6,11 @@ import java.net.NetworkInterface;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * Determines the address to advertise when a server listens on a wildcard, which other machines
- * cannot connect to.
- */
+/** Determines the address to advertise when a server listens on a wildcard. */
 public final class AdvertisedAddress {
   private AdvertisedAddress() {}
 
-  /**
-   * Finds this server's own address in the {@code join} list. A server that listens on a wildcard
-   * address advertises it to the other servers by default.
-   */
+  /** Finds this server's own address in the {@code join} list. */
   static Optional<Address> fromJoin(Address listen, List<Address> join) {
     if (!listen.isWildcard() || listen.orNext()) {
       return Optional.empty();

@@ -16,15 +16,11 @@ import java.util.function.Function;
 
 /**
  * The configuration of an alert channel: see docs/guides/alerts.md.
- *
- * @param channel which alerts are sent
- * @param kind the receiver's message format
  * @param url the receiver's URL, or a reference to it: {@code env:NAME} or {@code file:/PATH}
  * @param secret a reference to the key that signs messages; empty for none
  */
 public record AlertConfig(
     AlertChannel channel, Kind kind, String url, String secret, MailConfig mail) {
-  /** The receiver's message format. */
   public enum Kind {
     WEBHOOK,
     SLACK,
@@ -32,7 +28,6 @@ public record AlertConfig(
     DISCORD,
     EMAIL;
 
-    /** Infers the kind from the receiver's URL. */
     private static Kind at(String url) {
       return url.startsWith("smtp") ? EMAIL : WEBHOOK;
     }
@@ -103,11 +98,7 @@ public record AlertConfig(
         : receiver(text, Kind.at(text)).toString();
   }
 
-  /**
-   * Parses a receiver's URL.
-   *
-   * @throws IllegalArgumentException if it is invalid
-   */
+  /** Parses a receiver's URL, or throws {@link IllegalArgumentException}. */
   public static URI receiver(String text, Kind kind) {
     URI url;
     try {

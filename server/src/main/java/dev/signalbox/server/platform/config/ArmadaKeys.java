@@ -9,14 +9,9 @@ import java.util.function.Function;
 
 /**
  * The Armada settings: see docs/guides/armada.md.
- *
- * @param target the address of Armada's gRPC API
- * @param tls whether to connect with TLS
  * @param ca a file of certificates to trust instead of the JDK's
- * @param user the user for basic authentication
  * @param password a reference: {@code env:NAME} or {@code file:/PATH}
  * @param tokenService issues tokens for the user and the password
- * @param tokenScope the scope to request for tokens
  * @param tokenCommand prints a bearer token; empty for none
  */
 public record ArmadaKeys(
@@ -37,12 +32,9 @@ public record ArmadaKeys(
     tokenCommand = List.copyOf(tokenCommand);
   }
 
-  /**
-   * Returns empty if no target is set. All keys are still parsed, so that invalid ones are
-   * reported.
-   */
+  /** Empty if no target is set. All keys are still parsed, so that invalid ones are reported. */
   static Optional<ArmadaKeys> from(Settings settings) {
-    Function<String, Duration> retention =
+    Function<String, Duration> duration =
         ServerConfig.duration(Duration.ofSeconds(1), Duration.ofDays(365));
     Optional<Address> target = settings.one("armada.target", NONE, orNone(Address::parse));
     boolean tls = settings.one("armada.tls", "false", ServerConfig::yesOrNo);
@@ -53,7 +45,7 @@ public record ArmadaKeys(
     Optional<URI> service = settings.one("armada.token-url", NONE, orNone(ArmadaKeys::url));
     Optional<String> scope = settings.one("armada.token-scope", NONE, orNone(Function.identity()));
     List<String> command = settings.many("armada.token-command", Function.identity());
-    Duration kept = settings.one("armada.retention", "1h", retention);
+    Duration retention = settings.one("armada.retention", "1h", duration);
     int streams = settings.one("armada.streams", "2000", ServerConfig.whole(1, 100_000));
     int jobs = settings.one("armada.jobs", "2000000", ServerConfig.whole(1, 100_000_000));
     if (ca.isPresent() && !tls) {
@@ -68,7 +60,7 @@ public record ArmadaKeys(
     return target.map(
         at ->
             new ArmadaKeys(
-                at, tls, ca, user, password, service, scope, command, kept, streams, jobs));
+                at, tls, ca, user, password, service, scope, command, retention, streams, jobs));
   }
 
   private static URI url(String text) {

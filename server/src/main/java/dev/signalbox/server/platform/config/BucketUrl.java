@@ -3,21 +3,12 @@ package dev.signalbox.server.platform.config;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/**
- * A place in a bucket, written as {@code s3://BUCKET/PATH}.
- *
- * @param path without a slash at either end; may be empty
- */
+/** A location {@code s3://BUCKET/PATH}. The path has no slash at either end, and may be empty. */
 public record BucketUrl(String bucket, String path) {
   private static final Pattern FORM =
       Pattern.compile("s3://([a-z0-9][a-z0-9.-]{1,61}[a-z0-9])(?:/([\\w.=:+/-]{0,512}))?");
 
-  /**
-   * Parses a URL.
-   *
-   * @throws IllegalArgumentException if it is invalid; the caller prefixes the message with the
-   *     text
-   */
+  /** Throws {@link IllegalArgumentException}, whose message the caller prefixes with the text. */
   public static BucketUrl parse(String text) {
     Matcher parts = FORM.matcher(text.endsWith("/") ? text.substring(0, text.length() - 1) : text);
     if (!parts.matches()
@@ -32,7 +23,6 @@ public record BucketUrl(String bucket, String path) {
     return path.substring(path.lastIndexOf('/') + 1);
   }
 
-  /** This URL without its last path segment. */
   public BucketUrl parent() {
     return new BucketUrl(bucket, path.substring(0, Math.max(0, path.lastIndexOf('/'))));
   }

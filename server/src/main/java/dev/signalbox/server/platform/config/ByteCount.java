@@ -7,11 +7,7 @@ import java.util.Locale;
 public record ByteCount(long value) {
   private static final String[] UNITS = {"B", "KiB", "MiB", "GiB", "TiB"};
 
-  /**
-   * Parses a size such as {@code 64MiB}.
-   *
-   * @throws IllegalArgumentException if the text is invalid; the message says what is expected
-   */
+  /** Parses a size such as {@code 64MiB}, or throws {@link IllegalArgumentException}. */
   public static ByteCount parse(String text) {
     return new ByteCount(
         ByteSizes.parse(text)

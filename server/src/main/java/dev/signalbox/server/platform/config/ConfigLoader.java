@@ -1,5 +1,6 @@
 package dev.signalbox.server.platform.config;
 
+import java.util.stream.Stream;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.server.platform.config.Settings.Given;
 import dev.signalbox.server.platform.disk.Disk;
@@ -58,10 +59,6 @@ public final class ConfigLoader {
     return load(arguments, System.err::println);
   }
 
-  /**
-   * Reads a server's arguments. Passes a warning to {@code notices} for each deprecated key that is
-   * set.
-   */
   public static ConfigResult load(List<String> arguments, Consumer<String> notices) {
     return new ConfigLoader(false).read(arguments, notices);
   }
@@ -71,10 +68,6 @@ public final class ConfigLoader {
     return loadWorker(arguments, System.err::println);
   }
 
-  /**
-   * Reads a standalone worker's arguments. Passes a warning to {@code notices} for each deprecated
-   * key that is set.
-   */
   public static ConfigResult loadWorker(List<String> arguments, Consumer<String> notices) {
     return new ConfigLoader(true).read(arguments, notices);
   }
@@ -96,8 +89,7 @@ public final class ConfigLoader {
     if (worker) {
       given.add(new Given("data-dir", List.of(WORKER_DATA_DIR), false, "worker"));
     }
-    // The container image sets this environment variable, so that data goes to its volume by
-    // default.
+    // The container image sets this variable, so that data goes to its volume by default.
     String defaultDataDir = System.getenv().getOrDefault(DEFAULT_DATA_DIR, "");
     if (!defaultDataDir.isEmpty()) {
       given.add(new Given("data-dir", List.of(defaultDataDir), false, DEFAULT_DATA_DIR));
@@ -186,7 +178,7 @@ public final class ConfigLoader {
     boolean list = defaults().getOrDefault(key, "").equals("[]");
     List<String> values =
         list
-            ? List.of(value.split(",", -1)).stream().filter(s -> !s.isEmpty()).toList()
+            ? Stream.of(value.split(",", -1)).filter(s -> !s.isEmpty()).toList()
             : List.of(value);
     options.add(new Given(key, values, list, "--" + key));
   }
@@ -218,10 +210,7 @@ public final class ConfigLoader {
     return List.of();
   }
 
-  /**
-   * Chooses the HTTP address of a server started with {@code --local}. Prefers its previous port,
-   * so that links to the web UI stay valid after a restart.
-   */
+  /** Prefers the previous port, so that links to a local server's web UI survive a restart. */
   private static String localHttp(Path dataDir) {
     List<String> last = Disk.lines(dataDir.resolve(LAST_ADDRESSES));
     if (last.size() != 2 || !last.getLast().matches("127\\.0\\.0\\.1:[0-9]{5}")) {

@@ -1,11 +1,6 @@
 package dev.signalbox.server.platform.config;
 
-/**
- * Something wrong with the configuration.
- *
- * @param where file:line:column, or the option
- * @param message begins with a code of docs/reference/errors.md
- */
+/** A configuration error at a file:line:column or an option. The message begins with its code. */
 public record ConfigProblem(String where, String message) {
   @Override
   public String toString() {

@@ -3,17 +3,10 @@ package dev.signalbox.server.platform.config;
 import java.util.List;
 
 public sealed interface ConfigResult {
-  /**
-   * The log format. It is available even if other settings are invalid, so that their errors use
-   * it.
-   */
+  /** Available even if other settings are invalid, so that their errors use it. */
   LogFormat logFormat();
 
-  /**
-   * A valid configuration.
-   *
-   * @param local whether the server was started with {@code --local}, and so exits when idle
-   */
+  /** A valid configuration. A {@code --local} server exits when idle. */
   record Loaded(ServerConfig config, boolean local) implements ConfigResult {
     @Override
     public LogFormat logFormat() {

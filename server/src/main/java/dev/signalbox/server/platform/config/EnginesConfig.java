@@ -8,11 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/**
- * The default engines for tasks that name none, and the Argo settings.
- *
- * @param argo empty if this server creates no Argo workflows
- */
+/** The engines for tasks that name none, and the Argo settings if this server uses Argo. */
 public record EnginesConfig(DefaultEngines defaults, Optional<ArgoConfig> argo) {
   private static final String NONE = "none";
 

@@ -9,7 +9,6 @@ import java.util.List;
  * @param password a reference: {@code env:NAME} or {@code file:/PATH}
  */
 public record MailConfig(String from, List<String> to, String user, String password) {
-  /** The value for channels that do not send e-mail. */
   static final MailConfig NONE = new MailConfig("", List.of(), "", "");
 
   public MailConfig {

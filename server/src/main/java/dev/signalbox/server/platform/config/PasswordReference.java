@@ -10,12 +10,7 @@ import org.jspecify.annotations.Nullable;
 public final class PasswordReference {
   private PasswordReference() {}
 
-  /**
-   * Reads the password.
-   *
-   * @param environment returns a variable's value, or null if it is not set
-   * @throws IOException if the variable or file is missing; the message is for users
-   */
+  /** Fails with a message for users if the variable or file is missing. */
   public static String read(String reference, UnaryOperator<@Nullable String> environment)
       throws IOException {
     if (reference.startsWith("env:")) {

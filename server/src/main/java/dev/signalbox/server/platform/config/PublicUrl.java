@@ -16,10 +16,7 @@ public record PublicUrl(String scheme, String authority, String path) {
   private static final int CHARS_MAX = 1_024;
   private static final int PORT_MAX = 65_535;
 
-  /**
-   * Matches a URL path without dot segments, whose characters need no escaping in an HTTP header, a
-   * chat message or a terminal.
-   */
+  /** A path without dot segments, which needs no escaping in a header, a chat or a terminal. */
   private static final Pattern PATH = Pattern.compile("(/(?!\\.\\.?(/|$))[A-Za-z0-9._~-]+)*/?");
 
   /** Empty unless the text has the form {@code http[s]://HOST[:PORT][/PATH]}. */

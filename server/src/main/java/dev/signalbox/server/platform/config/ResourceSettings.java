@@ -10,10 +10,7 @@ final class ResourceSettings {
 
   private ResourceSettings() {}
 
-  /**
-   * Returns the worker's configured capacity by resource name. An amount of 0 is included, because
-   * it overrides the amount that the worker detects.
-   */
+  /** The capacity by resource name. It includes amounts of 0, which override detected ones. */
   static Map<String, Long> from(Settings settings) {
     Map<String, Long> amounts = new TreeMap<>();
     for (String name : settings.names(PREFIX, "", each -> each.matches(Resources.NAME_PATTERN))) {

@@ -27,18 +27,11 @@ import java.util.function.Function;
 /**
  * A server's configuration; docs/reference/configuration.md describes each key. It holds no
  * secrets, so it may be logged.
- *
- * @param retention how long finished runs and their output are kept
  * @param outputMax how much output an attempt may write
  * @param queues concurrency by queue name; always includes "default"
  * @param diskFreeMin submissions are rejected while less space is free
- * @param sql the resource limits of each SQL program
- * @param dataSources the data sources by name, excluding "default"
- * @param alerts the alert channels by name
+ * @param dataSources by name, excluding "default"
  * @param fake whether tasks with scripted outcomes may be submitted
- * @param limits the maximum numbers of live runs and registered jobs
- * @param cluster the membership and lease settings
- * @param armada the connection to Armada; empty if it is not configured
  * @param localIdle how long a --local server keeps running without a client or a live run
  */
 public record ServerConfig(
@@ -109,12 +102,7 @@ public record ServerConfig(
     }
   }
 
-  /**
-   * Limits on the size of the state.
-   *
-   * @param liveRuns the maximum number of QUEUED and RUNNING runs
-   * @param jobs the maximum number of registered jobs
-   */
+  /** The maximum numbers of QUEUED or RUNNING runs, and of registered jobs. */
   public record Limits(int liveRuns, int jobs) {}
 
   /** Ordered from the most to the least verbose. */
@@ -127,12 +115,8 @@ public record ServerConfig(
 
   /**
    * This node's worker.
-   *
    * @param slots how many attempts run at a time
    * @param envPass names of the server's environment variables that attempts see
-   * @param labels what tasks can ask for
-   * @param docker the daemon for tasks in containers, if there is one
-   * @param kubernetes where pods run, if anywhere
    * @param resources the amounts that replace or add to those that the worker detects
    */
   public record WorkerConfig(
@@ -316,8 +300,7 @@ public record ServerConfig(
     } catch (IOException e) {
       problem = String.valueOf(e.getMessage());
     }
-    // The selected Docker daemon is unusable. Falls back to the default one with a notice instead
-    // of failing startup, because most servers run no containers.
+    // An unusable daemon does not fail startup, because most servers run no containers.
     Optional<DockerHost> usual = DockerHost.usual();
     settings.notice(
         "docker.host: %s. %s"
@@ -401,10 +384,7 @@ public record ServerConfig(
     }
   }
 
-  /**
-   * Parses the number of tasks that a worker runs at once. {@code auto} allows eight per processor,
-   * because tasks mostly wait rather than compute.
-   */
+  /** {@code auto} means eight slots per processor, because tasks mostly wait. */
   private static int slots(String text) {
     return text.equals("auto")
         ? Math.max(8, 8 * Runtime.getRuntime().availableProcessors())

@@ -47,7 +47,6 @@ final class Settings {
     all.forEach(each -> given.put(each.key, each));
   }
 
-  /** Reads a single-valued setting. */
   <T> T one(String key, String defaultText, Function<String, T> parser) {
     defaults.put(key, defaultText);
     return named(key, parser, parser.apply(defaultText));
@@ -86,9 +85,7 @@ final class Settings {
     return list(key, Stream::of, parser);
   }
 
-  /**
-   * Reads a list setting whose key contains a user-chosen name. Values are also split at commas.
-   */
+  /** Reads a list whose key contains a user-chosen name. Values are also split at commas. */
   <T> List<T> namedMany(String key, Function<String, T> parser) {
     return list(key, text -> Stream.of(text.split(",", -1)).map(String::strip), parser);
   }
@@ -187,8 +184,7 @@ final class Settings {
         unknown(each).ifPresent(all::add);
       }
     }
-    // Uses a plain lambda to save startup time: the JVM would link the lambdas inside
-    // Comparator.comparing at every start.
+    // A plain lambda, because linking those inside Comparator.comparing would slow every start.
     all.sort((a, b) -> byNumbers(a.where(), b.where()));
     return all;
   }

@@ -24,8 +24,7 @@ record YamlKeys(String file, Map<String, Given> keys, List<ConfigProblem> proble
     }
     Problems syntax = new Problems();
     new YamlReader(syntax).read(documents.getFirst().text()).ifPresent(reader::root);
-    // Ignores JOB_MISSING_KEY, the YAML reader's error for an empty file, because an empty
-    // configuration is valid.
+    // JOB_MISSING_KEY reports an empty file, which is a valid configuration.
     syntax.all().stream()
         .filter(each -> !each.code().equals(ErrorCode.JOB_MISSING_KEY))
         .forEach(each -> reader.problem(each.place(), "invalid YAML: " + each.message()));

@@ -108,9 +108,7 @@ public final class Disk {
         : buffer.array();
   }
 
-  /**
-   * Writes the data from index {@code from} on at the end of the file, and returns the new size.
-   */
+  /** Appends the data from index {@code from} on, and returns the file's new size. */
   public static long append(FileChannel channel, byte[] data, int from) throws IOException {
     long size = channel.size();
     ByteBuffer rest = ByteBuffer.wrap(data).position(from);

@@ -10,9 +10,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Optional;
 
-/**
- * Bytes with random access: an open file here, a file of another server, or an object in a bucket.
- */
+/** Bytes with random access: a local file, a file of another server, or an object in a bucket. */
 public interface ReadableFile extends Closeable {
   long size() throws IOException;
 

@@ -13,10 +13,7 @@ import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Configures Logback to write one line per event to stderr. This is done in code, because parsing
- * an XML file would slow startup.
- */
+/** Configures Logback in code, because parsing an XML file would slow startup. */
 public final class Logging extends ContextAwareBase implements Configurator {
   private static final String PATTERN =
       "%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX, UTC} %-5level %logger{0} %msg%n%ex{short}";
@@ -38,8 +35,7 @@ public final class Logging extends ContextAwareBase implements Configurator {
     root.setLevel(Level.WARN);
     root.addAppender(console);
     context.getLogger("dev.signalbox").setLevel(Level.INFO);
-    // JMX is disabled while Ratis starts, to save time. Suppresses Ratis's messages about failing
-    // to register its bean.
+    // Ratis cannot register its bean, because JMX is disabled while it starts, to save time.
     context.getLogger("org.apache.ratis.util.JmxRegister").setLevel(Level.OFF);
     // Jetty would log a warning for each malformed request.
     context.getLogger("org.eclipse.jetty.http").setLevel(Level.ERROR);
@@ -66,10 +62,7 @@ public final class Logging extends ContextAwareBase implements Configurator {
     }
   }
 
-  /**
-   * Reports why the program exits: as an ERROR entry in a structured log, otherwise as a plain
-   * line.
-   */
+  /** Reports why the program exits: at ERROR in a structured log, otherwise as a plain line. */
   public static void fatal(String message) {
     if (isStructured()) {
       LoggerFactory.getLogger("dev.signalbox.server.Main").error("{}", message);

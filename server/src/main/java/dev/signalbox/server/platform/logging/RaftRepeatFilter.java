@@ -17,10 +17,7 @@ import java.util.regex.Pattern;
 final class RaftRepeatFilter extends Filter<ILoggingEvent> {
   private static final long INTERVAL_NS = TimeUnit.MINUTES.toNanos(1);
 
-  /**
-   * How many distinct messages are remembered to detect repeats. Beyond this, the oldest is
-   * forgotten, and may be logged again within the minute.
-   */
+  /** Beyond this, the oldest message is forgotten, and may be logged again within the minute. */
   private static final int MESSAGES_MAX = 256;
 
   /** Matches UUIDs and numbers, but not the digits inside a member's id. */

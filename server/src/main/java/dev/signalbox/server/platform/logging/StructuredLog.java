@@ -19,9 +19,7 @@ import org.slf4j.Logger;
 final class StructuredLog {
   static final String APPENDER = "structured";
 
-  /**
-   * The log line format for systemd's journal. It has no timestamp, because the journal adds one.
-   */
+  /** Has no timestamp, because the journal adds one. */
   private static final String JOURNAL_PATTERN = "%-5level %logger{0} %msg%n%ex{short}";
 
   private StructuredLog() {}

@@ -8,10 +8,7 @@ import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.util.List;
 
 final class JvmMetrics {
-  /**
-   * Name prefixes of the Prometheus client's JVM metrics that are exported. The list is restricted
-   * because collecting some of the others pauses all threads to find deadlocks.
-   */
+  /** The exported name prefixes. Some other JVM metrics pause all threads to find deadlocks. */
   private static final List<String> INCLUDED =
       List.of(
           "process_",
@@ -31,8 +28,7 @@ final class JvmMetrics {
 
   void collect(Scrape scrape) {
     registry.scrape(name -> INCLUDED.stream().anyMatch(name::startsWith)).forEach(scrape::add);
-    // The Prometheus client adds an area label to these two metrics, but earlier releases export
-    // them without it.
+    // Earlier releases export these two without the area label that the Prometheus client adds.
     Runtime runtime = Runtime.getRuntime();
     scrape.gauge(
         "jvm_memory_used_bytes", "Heap in use.", runtime.totalMemory() - runtime.freeMemory());

@@ -23,10 +23,7 @@ public final class Metrics {
     sources.addFirst(source);
   }
 
-  /**
-   * Adds a metrics source that is collected after the others. It must add no more time series than
-   * {@link Scrape#room} says are left.
-   */
+  /** Adds a source that is collected last, and must stay within {@link Scrape#room}. */
   public void addLast(Consumer<Scrape> source) {
     sources.addLast(source);
   }

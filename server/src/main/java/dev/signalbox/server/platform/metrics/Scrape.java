@@ -139,10 +139,7 @@ public final class Scrape {
         .collect(Collectors.joining("\n", "", "\n"));
   }
 
-  /**
-   * Rewrites the Prometheus client's 1.0 and 1.2E7 as 1 and 12000000, which earlier releases
-   * printed and scripts expect.
-   */
+  /** Rewrites 1.0 and 1.2E7 as 1 and 12000000, as earlier releases printed and scripts expect. */
   private static String withWholeNumber(String line) {
     int start = line.lastIndexOf(' ') + 1;
     if (line.startsWith("#") || line.indexOf('.', start) < 0) {

@@ -38,12 +38,7 @@ public final class CompilerPriority {
     }
   }
 
-  /**
-   * Lowers the compiler threads' priority on Linux, and does nothing elsewhere.
-   *
-   * @return the number of threads whose priority was lowered
-   * @throws IOException if the threads cannot be listed
-   */
+  /** Returns the number of threads whose priority was lowered. Does nothing except on Linux. */
   public static int lower() throws IOException {
     if (!Files.isDirectory(THREADS)) {
       return 0;
@@ -81,15 +76,15 @@ public final class CompilerPriority {
                 ValueLayout.JAVA_INT,
                 ValueLayout.JAVA_INT,
                 ValueLayout.JAVA_INT));
-    int told = 0;
+    int lowered = 0;
     for (int thread : threads) {
       try {
-        told += (int) setpriority.invokeExact(PRIO_PROCESS, thread, NICE) == 0 ? 1 : 0;
+        lowered += (int) setpriority.invokeExact(PRIO_PROCESS, thread, NICE) == 0 ? 1 : 0;
       } catch (Throwable e) {
         // invokeExact declares Throwable, but a C library call throws nothing.
         throw new IllegalStateException(e);
       }
     }
-    return told;
+    return lowered;
   }
 }

@@ -10,10 +10,7 @@ public final class CpuWait {
   private static final Path STATISTICS = Path.of("/proc/thread-self/schedstat");
   private static final int WAIT_PER_RUN_MAX = 4;
 
-  /**
-   * A thread counts as short of CPU only after waiting this long in total, because a shorter wait
-   * may come from a single brief stall.
-   */
+  /** A shorter total wait may come from a single brief stall. */
   private static final long WAIT_NS_MIN = 2_000_000_000L;
 
   private CpuWait() {}

@@ -32,10 +32,7 @@ public final class FatalErrors {
         });
   }
 
-  /**
-   * Wraps an executor for client requests, so that an {@link Error} in one request is logged
-   * instead of stopping the server.
-   */
+  /** Makes an {@link Error} in a client's request be logged instead of stopping the server. */
   public static Executor exempt(Executor executor) {
     return task ->
         executor.execute(
@@ -52,10 +49,7 @@ public final class FatalErrors {
     LOG.error("event=uncaught-exception thread=\"{}\"", thread.getName(), failure);
   }
 
-  /**
-   * Halts the JVM, because an orderly shutdown may wait for the failed thread. Recovery is as after
-   * any crash.
-   */
+  /** Halts the JVM, because an orderly shutdown may wait for the failed thread. */
   private static void stop(SystemdService service, Thread thread, Throwable failure) {
     try {
       // Clears the interrupt flag, so that join() below waits for the error to be logged.

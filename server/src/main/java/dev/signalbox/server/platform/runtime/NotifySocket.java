@@ -29,11 +29,7 @@ final class NotifySocket {
 
   private NotifySocket() {}
 
-  /**
-   * Sends one message.
-   *
-   * @param socket an absolute path, or {@code @} and a name in the abstract namespace
-   */
+  /** The socket is an absolute path, or {@code @} and a name in the abstract namespace. */
   static void send(String socket, String message) throws IOException {
     byte[] name = socket.getBytes(StandardCharsets.UTF_8);
     if (socket.startsWith("@")) {

@@ -9,10 +9,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/**
- * Reports this process's state to systemd, for a unit with {@code Type=notify}. Does nothing in any
- * other process.
- */
+/** Reports this process's state to systemd. Does nothing outside a {@code Type=notify} unit. */
 public final class SystemdService {
   private static final Logger LOG = LoggerFactory.getLogger(SystemdService.class);
 
@@ -22,10 +19,7 @@ public final class SystemdService {
    */
   private static final String SOCKET_PROPERTY = "signalbox.notify.socket";
 
-  /**
-   * The exit code for errors that a restart cannot fix (EX_CONFIG in sysexits.h). Our systemd unit
-   * files list it in RestartPreventExitStatus.
-   */
+  /** EX_CONFIG of sysexits.h. Our unit files list it in RestartPreventExitStatus. */
   static final int EXIT_PERMANENT = 78;
 
   /** Errors that a restart cannot fix without an administrator. */
@@ -73,7 +67,6 @@ public final class SystemdService {
     return !System.getProperty(SOCKET_PROPERTY, "").isEmpty();
   }
 
-  /** Returns an instance that sends no notifications. */
   public static SystemdService none() {
     return new SystemdService(false, message -> {});
   }
@@ -93,8 +86,7 @@ public final class SystemdService {
     try {
       NotifySocket.send(System.getProperty(SOCKET_PROPERTY, ""), message);
     } catch (IOException e) {
-      // Warns only if the READY notification fails. Other notifications may be sent every second,
-      // and their failures would flood the log.
+      // Other notifications than READY may fail every second, and would flood the log.
       LOG.atLevel(message.startsWith("READY") ? Level.WARN : Level.DEBUG)
           .log("event=systemd-not-notified reason=\"{}\"", e.getMessage());
     }
@@ -105,10 +97,7 @@ public final class SystemdService {
     status = source;
   }
 
-  /**
-   * Reports the status. During startup it also extends systemd's timeout, because a server may wait
-   * indefinitely for the others.
-   */
+  /** Also extends the startup timeout, because a server may wait indefinitely for the others. */
   synchronized void report() {
     if (phase == Phase.STARTING) {
       send(EXTEND_TIMEOUT, status.get());
@@ -117,7 +106,6 @@ public final class SystemdService {
     }
   }
 
-  /** Reports that calls are being served. */
   public synchronized void ready() {
     if (active && phase == Phase.STARTING) {
       phase = Phase.READY;
@@ -133,11 +121,7 @@ public final class SystemdService {
     }
   }
 
-  /**
-   * Reports why the process is about to exit.
-   *
-   * @return the given exit code, or under systemd 78 if a restart cannot help
-   */
+  /** Reports the reason, and returns the exit code: 78 under systemd if a restart cannot help. */
   public int failed(String reason, int exitCode) {
     stopping(reason);
     return active && PERMANENT_ERRORS.stream().anyMatch(code -> code.isCodeOf(reason))
@@ -147,8 +131,7 @@ public final class SystemdService {
 
   private void send(String assignments, String text) {
     reportedStatus = text;
-    // Truncates the status and replaces control characters, because systemd ignores messages over 4
-    // KiB and parses each line as KEY=VALUE.
+    // systemd ignores messages over 4 KiB, and parses each line as KEY=VALUE.
     String line = text.substring(0, Math.min(text.length(), 1000)).replaceAll("\\p{Cc}", " ");
     socket.accept(assignments + "STATUS=" + line + "\n");
   }

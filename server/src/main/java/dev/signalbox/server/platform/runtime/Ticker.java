@@ -57,10 +57,7 @@ public final class Ticker implements AutoCloseable {
     return (pastMs <= periodMs / 2 ? periodMs : 2 * periodMs) - pastMs;
   }
 
-  /**
-   * Repeats a task that returns its next delay in milliseconds. After a failure, the delay is
-   * {@code periodMs}.
-   */
+  /** Repeats a task that returns its next delay in ms. A failure waits for {@code periodMs}. */
   public void again(Callable<Long> round, long periodMs) {
     again(round, periodMs, periodMs);
   }

@@ -34,9 +34,7 @@ public final class WarmUpThreads {
     }
   }
 
-  /**
-   * Gives the factory's threads the current thread's warm-up flag, whichever thread starts them.
-   */
+  /** Gives the factory's threads this thread's warm-up flag, whichever thread starts them. */
   public static ThreadFactory withCurrentMark(ThreadFactory factory) {
     AtomicBoolean mark = MARK.get();
     return task ->

@@ -66,10 +66,7 @@ public record BootstrapDirectory(Path path) {
     }
   }
 
-  /**
-   * Reads the CA. An expired certificate is accepted, because an existing cluster may have renewed
-   * it.
-   */
+  /** Accepts an expired certificate, because an existing cluster may have renewed it. */
   public CertificateAuthority authority() throws IOException {
     try {
       return CertificateAuthority.parse(read(CA), read(CA_KEY));
@@ -78,10 +75,7 @@ public record BootstrapDirectory(Path path) {
     }
   }
 
-  /**
-   * Derives a join token from the secret and CA files. Reads them on every call, so that a changed
-   * secret applies without a restart.
-   */
+  /** Reads the files on every call, so that a changed secret applies without a restart. */
   public Credential joinToken(Joiner joiner) throws IOException {
     String secret = read(joiner.file).replace("\uFEFF", "").strip();
     if (secret.length() < SECRET_CHARS_MIN) {
@@ -115,10 +109,7 @@ public record BootstrapDirectory(Path path) {
         .orElse(chain.getFirst());
   }
 
-  /**
-   * Rejects secrets that a server cannot use. A missing secret is allowed, and then that kind of
-   * node cannot join with one.
-   */
+  /** Rejects unusable secrets. A missing one only prevents that kind of node from using it. */
   public void checkSecrets() throws IOException {
     if (has(Joiner.SERVER)
         && has(Joiner.WORKER)
@@ -132,10 +123,7 @@ public record BootstrapDirectory(Path path) {
     }
   }
 
-  /**
-   * Whether the directory contains the CA with this id. False if its files are unusable, for
-   * example when the certificate has been replaced but the key has not.
-   */
+  /** False also if the files are unusable, as when only the certificate has been replaced. */
   public boolean hasCa(String id) {
     try {
       return ClusterTrust.clusterOf(lowest(Pem.certificates(read(CA)))).equals(id)
@@ -149,11 +137,7 @@ public record BootstrapDirectory(Path path) {
     return Files.exists(path.resolve(joiner.file));
   }
 
-  /**
-   * Generates the files that are missing, and never replaces one.
-   *
-   * @return the names of the new files
-   */
+  /** Generates the missing files, and returns their names. Never replaces one. */
   public List<String> generate() throws IOException, GeneralSecurityException {
     Map<String, String> files = new LinkedHashMap<>();
     if (!Files.exists(path.resolve(CA)) && !Files.exists(path.resolve(CA_KEY))) {

@@ -201,10 +201,7 @@ public record CertificateAuthority(CertifiedKey own, List<X509Certificate> links
     return sign(builder, own.signatureAlgorithm(), own.key());
   }
 
-  /**
-   * Signs a successor CA's key. An expired CA may do so too, because that is how a cluster replaces
-   * it.
-   */
+  /** Signs a successor's key. An expired CA may too, because that is how it is replaced. */
   private X509Certificate link(CertificateAuthority to, Instant now)
       throws GeneralSecurityException, IOException {
     var builder =
@@ -218,10 +215,6 @@ public record CertificateAuthority(CertifiedKey own, List<X509Certificate> links
     return sign(builder, own.signatureAlgorithm(), own.key());
   }
 
-  /**
-   * Starts building a certificate that this CA issues for the other CA's subject, key and key
-   * identifier.
-   */
   private X509v3CertificateBuilder copyOf(CertificateAuthority other, Instant now)
       throws GeneralSecurityException, IOException {
     return builder(subject(), other.subject(), other.certificate().getPublicKey(), now, LIFETIME)
@@ -307,9 +300,8 @@ public record CertificateAuthority(CertifiedKey own, List<X509Certificate> links
 
   /** The hosts that the CA's name constraints forbid. Any one would invalidate a certificate. */
   public List<String> forbidden(Collection<String> hosts) {
-    // Callers omit the returned hosts to keep a certificate valid. That cannot help if the CA also
-    // forbids SERVER_NAME, which every server certificate contains, so none are returned then.
-    // Release 0.3.0 accepted such CAs.
+    // Release 0.3.0 accepted CAs that forbid SERVER_NAME. Every server certificate contains that
+    // name, so omitting hosts cannot help then.
     return permits(ClusterTrust.SERVER_NAME)
         ? hosts.stream().filter(host -> !permits(host)).toList()
         : List.of();

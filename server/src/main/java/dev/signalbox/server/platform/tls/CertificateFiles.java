@@ -31,11 +31,7 @@ public final class CertificateFiles {
     this.tls = tls;
   }
 
-  /**
-   * Loads the files, unless their content is in use already.
-   *
-   * @throws IOException with a message for users
-   */
+  /** Loads the files if their content has changed. Errors have messages for users. */
   public void load() throws IOException {
     try {
       List<String> texts = List.of(read(certificate), read(key));
@@ -57,10 +53,7 @@ public final class CertificateFiles {
     }
   }
 
-  /**
-   * Invalid dates fail a reload, but are only logged at startup, because traffic within the cluster
-   * does not use this certificate.
-   */
+  /** Invalid dates fail a reload, but not a start: internal traffic uses another certificate. */
   private void checkDates(X509Certificate own) throws CertificateException {
     try {
       ClusterTrust.checkDates(own, Instant.now());
@@ -72,10 +65,7 @@ public final class CertificateFiles {
     }
   }
 
-  /**
-   * Reloads the certificate and key files. Keeps the previous pair if they are unusable, for
-   * example when only one of the two has been replaced so far.
-   */
+  /** Keeps the previous pair if the files are unusable, as when only one is replaced so far. */
   public void reload() {
     try {
       load();

@@ -15,11 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/**
- * A private key with its certificate chain.
- *
- * @param chain the key's own certificate first
- */
+/** A private key with its certificate chain, in which its own certificate comes first. */
 public record CertifiedKey(PrivateKey key, List<X509Certificate> chain) {
   public CertifiedKey {
     chain = List.copyOf(chain);

@@ -46,8 +46,7 @@ final class ChainRules {
       }
       below += each.getSubjectX500Principal().equals(each.getIssuerX500Principal()) ? 0 : 1;
     }
-    // Validating a trial certificate finds the remaining problems, such as weak algorithms and
-    // required policies.
+    // A trial certificate finds the remaining problems, such as weak algorithms.
     List<X509Certificate> path = new ArrayList<>(chain);
     var rules = new PKIXParameters(Set.of(new TrustAnchor(path.removeLast(), null)));
     rules.setRevocationEnabled(false);
@@ -71,9 +70,7 @@ final class ChainRules {
     }
   }
 
-  /**
-   * Checks a CA's dates and constraints. OpenSSL and Go do so for the root, but the JDK does not.
-   */
+  /** Checks a CA's dates and constraints. For a root, OpenSSL and Go do so, but not the JDK. */
   private static void check(X509Certificate ca, int casBelow, Instant now)
       throws CertificateException {
     ClusterTrust.checkDates(ca, now);

@@ -37,10 +37,7 @@ public final class ClientTls {
     this.context = builder.trustManager(trust).build();
   }
 
-  /**
-   * Builds a TLS channel that does not verify the server's certificate. Use it only for calls that
-   * would otherwise be sent in plaintext.
-   */
+  /** Does not verify the server. Use it only for calls that would otherwise be in plaintext. */
   public static NettyChannelBuilder unverified(String address) throws IOException {
     var any = new ClusterTrust(Set.of(), (_, _, _) -> {}, (_, _, _) -> {});
     return NettyChannelBuilder.forTarget(address)
@@ -52,10 +49,7 @@ public final class ClientTls {
     return new ClientTls(GrpcSslContexts.forClient(), Set.of(token.cluster()), NodeCheck.NONE);
   }
 
-  /**
-   * Creates the TLS client of a server or worker with a certificate. It trusts the CAs in that
-   * certificate's chain.
-   */
+  /** The client of a server or worker. It trusts the CAs in its own certificate's chain. */
   public static ClientTls of(CertifiedKey identity, NodeCheck check) throws IOException {
     return new ClientTls(
         GrpcSslContexts.forClient().keyManager(identity.key(), identity.chainArray()),

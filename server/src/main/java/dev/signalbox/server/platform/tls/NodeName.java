@@ -13,11 +13,7 @@ public record NodeName(String id, boolean server) {
   private static final Pattern SUBJECT =
       Pattern.compile("CN=([a-z0-9]{1,32}),OU=signalbox-(server|worker)");
 
-  /**
-   * Verifies a node's certificate.
-   *
-   * @throws CertificateException with the cause, for users
-   */
+  /** Verifies a node's certificate. Errors have messages for users. */
   public static NodeName verify(X509Certificate certificate, X509Certificate ca, Instant now)
       throws CertificateException {
     if (!certificate.getIssuerX500Principal().equals(ca.getSubjectX500Principal())) {

@@ -15,7 +15,7 @@ public final class SecureUrls {
 
   /** Whether the URL passes {@link #isSecure} and has no query or fragment. */
   public static boolean isSecureBase(String text) {
-    return base(text).filter(SecureUrls::isSecure).isPresent();
+    return parse(text).filter(uri -> uri.getRawQuery() == null && uri.getRawFragment() == null).filter(SecureUrls::isSecure).isPresent();
   }
 
   /** Whether credentials may be sent to the URI: it must use TLS or a loopback address. */
@@ -31,9 +31,7 @@ public final class SecureUrls {
     return "https".equals(uri.getScheme()) || ("http".equals(uri.getScheme()) && loopback);
   }
 
-  private static Optional<URI> base(String text) {
-    return parse(text).filter(uri -> uri.getRawQuery() == null && uri.getRawFragment() == null);
-  }
+
 
   public static Optional<URI> parse(String text) {
     try {

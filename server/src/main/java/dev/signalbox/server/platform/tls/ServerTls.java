@@ -31,9 +31,7 @@ public final class ServerTls {
   private volatile @Nullable Contexts issued;
   private volatile @Nullable Contexts configured;
 
-  /**
-   * Sets the certificate from the cluster's CA, which is always presented to servers and workers.
-   */
+  /** Sets the certificate from the cluster's CA, which servers and workers always get. */
   public void useIssued(CertifiedKey identity, CertificateAuthority ca)
       throws IOException, GeneralSecurityException {
     forNodes =
@@ -110,8 +108,7 @@ public final class ServerTls {
 
   private static KeyManagerFactory holding(CertifiedKey identity, KeyManagerFactory keys)
       throws IOException, GeneralSecurityException {
-    // Uses the JKS format because it needs no slow key derivation, and accepts our chains, in which
-    // certificates of former CAs may follow the root.
+    // JKS needs no slow key derivation, and accepts chains in which former CAs follow the root.
     KeyStore store = KeyStore.getInstance("JKS");
     char[] noPassword = {};
     store.load(null, noPassword);

@@ -21,10 +21,7 @@ public record TlsDirectory(Path dataDir) {
   private static final String CERTIFICATE = "tls/node.pem";
   private static final String SERVER_CERTIFICATE = "tls/server.pem";
 
-  /**
-   * Holds the CA's certificate and key while their two files are replaced, in case of a crash in
-   * between.
-   */
+  /** Holds the CA's certificate and key, in case of a crash while the two files are replaced. */
   private static final String CA_NEXT = "tls/ca.next";
 
   /** A marker file: the cluster requires credentials, even before the Raft log is replayed. */

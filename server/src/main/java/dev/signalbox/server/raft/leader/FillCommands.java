@@ -14,17 +14,13 @@ import java.util.Set;
  */
 final class FillCommands {
   /**
-   * Up to this many eligible workers are listed in the command even if listing the excluded ones
-   * would be shorter, because such a list is smaller than the rest of a log entry.
+   * A list of up to this many workers is smaller than the rest of an entry, so it is not inverted.
    */
   private static final int LISTED_MAX = 8;
 
   private final State state;
 
-  /**
-   * Workers whose registration is proposed but not yet applied. They get no tasks before their
-   * first lease.
-   */
+  /** Workers whose registration is proposed but not yet applied. */
   private final Set<WorkerId> registering = new HashSet<>();
 
   private List<WorkerId> working;
@@ -56,10 +52,7 @@ final class FillCommands {
     current = new AttemptCommand.FillSlots(chosen);
   }
 
-  /**
-   * Excludes a new worker from task assignment until it has a lease. Must be called before its
-   * registration is proposed to Raft.
-   */
+  /** Excludes a new worker until it has a lease. Call it before proposing the registration. */
   void registering(WorkerId worker) {
     if (registering.add(worker)) {
       choose(working);

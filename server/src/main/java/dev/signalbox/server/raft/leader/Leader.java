@@ -51,10 +51,7 @@ public final class Leader {
   /** Timers that are due within this interval share one log entry. */
   private static final long MOMENT_MS = 5;
 
-  /**
-   * How many job schedules get their next fire times computed per tick. Each takes some
-   * microseconds, with the state's lock held.
-   */
+  /** Schedules planned per tick. Each takes some microseconds, with the state's lock held. */
   private static final int PLANS_MAX = 500;
 
   /** How many of a schedule's upcoming times are computed at once. */
@@ -72,9 +69,7 @@ public final class Leader {
   private boolean timePasses;
   private boolean findingOffTimes;
 
-  /**
-   * Whether the last timer command (PassTime) changed nothing, for example for lack of capacity.
-   */
+  /** Whether the last PassTime command changed nothing, for example for lack of capacity. */
   private boolean madeNoProgress;
 
   private boolean settingClock;
@@ -194,10 +189,7 @@ public final class Leader {
             });
   }
 
-  /**
-   * Handles a proposal that failed or has an unknown outcome. The next tick proposes whatever is
-   * still due.
-   */
+  /** After a failed or uncertain proposal, lets the next tick propose whatever is still due. */
   public void lost(Command command) {
     switch (command) {
       case AttemptCommand.Fill _ -> filling = false;
@@ -205,8 +197,7 @@ public final class Leader {
       case ClusterCommand.PassTime passed -> timePasses = false;
       case ClusterCommand.SetClock set -> settingClock = false;
       case QueueCommand.SetLease set -> settingLease = false;
-      // The cancellation of a run that no client polls may have been lost. Restarts the run's
-      // lease, so that it expires again and the cancellation is retried.
+      // Restarts the run's lease, so that it expires again and the cancellation is retried.
       case RunCommand.CancelRun cancel -> state.run(cancel.run()).ifPresent(this::beginLease);
       case AttemptCommand.LoseWorker worker -> {
         losing.remove(worker.worker());
@@ -286,10 +277,7 @@ public final class Leader {
     }
   }
 
-  /**
-   * Computes the next fire times for schedules that have few left. The leader does this, because
-   * the state machine must not depend on a cron library.
-   */
+  /** The leader computes fire times, so that the state machine needs no cron library. */
   private void findTicks() {
     long nowMs = clock.leader().millis() + clock.leader().aheadMs();
     for (Plan plan : state.plans().needsTicks(PLANS_MAX)) {
@@ -380,12 +368,7 @@ public final class Leader {
 
   // ---- leases --------------------------------------------------------------------------------
 
-  /**
-   * Renews a worker's lease.
-   *
-   * @return false if the worker is not registered yet, or its loss is being recorded; it retries
-   *     shortly
-   */
+  /** False if the worker is unregistered, or its loss is being recorded. It retries shortly. */
   public boolean renew(QueueCommand.RegisterWorker worker, boolean takesNew) {
     if (losing.contains(worker.worker())) {
       return false;

@@ -9,10 +9,7 @@ import java.util.function.LongSupplier;
  * separately, for the times shown to users.
  */
 public final class LeaderClock {
-  /**
-   * The most that this clock advances for the time that the server was down. A longer gap is
-   * indistinguishable from a wrong wall clock.
-   */
+  /** The most downtime that this clock counts. A longer gap may be a wrong wall clock. */
   private static final long PAUSE_MS_MAX = 3_600_000;
 
   private final InstantSource wall;

@@ -28,7 +28,6 @@ final class LeaseLength {
     return leaseMs == 0 ? configured : Duration.ofMillis(leaseMs);
   }
 
-  /** The lease duration to grant: the shorter of the replicated and the configured one. */
   Duration granted() {
     return recorded().compareTo(configured) < 0 ? recorded() : configured;
   }

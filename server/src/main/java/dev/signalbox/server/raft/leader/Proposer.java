@@ -19,10 +19,7 @@ import java.util.function.Supplier;
  * next entry and its fsync. It has no thread of its own: proposals and completed entries drive it.
  */
 public final class Proposer {
-  /**
-   * The maximum total size of an entry's commands: well below the log's limit, and above that of
-   * any single command.
-   */
+  /** Limits an entry's commands: well below the log's limit, and above any single command. */
   public static final int ENTRY_BYTES_MAX = 3 * 1024 * 1024 + Command.Forwarded.OVERHEAD_BYTES;
 
   private static final int ENTRY_COMMANDS_MAX = 2_000;
@@ -39,23 +36,14 @@ public final class Proposer {
   private int inFlight;
   private long lastEntryMs;
 
-  /**
-   * Limits on pending work.
-   *
-   * @param entriesInFlight the maximum number of log entries in flight
-   * @param queuedBytesMax the size of queued client commands beyond which they are rejected as
-   *     OVERLOADED
-   */
+  /** Client commands beyond {@code queuedBytesMax} are rejected as OVERLOADED. */
   public record Limits(int entriesInFlight, long queuedBytesMax) {}
 
   /** A pending command, already encoded by the proposing thread. */
   private record Proposal(
       Command command, byte[] bytes, Origin origin, CompletableFuture<Decision> outcome) {}
 
-  /**
-   * The commands of one log entry, with their outcomes in order. The task assignment command that
-   * the leader adds last has no outcome.
-   */
+  /** One entry's commands and outcomes, in order. The final task assignment has no outcome. */
   public record Batch(List<Command> commands, List<CompletableFuture<Decision>> outcomes) {}
 
   /**
@@ -76,10 +64,7 @@ public final class Proposer {
     return log.rejection().isEmpty();
   }
 
-  /**
-   * Queues a command for the Raft log, and completes with the state machine's decision. Fails with
-   * {@link LogException} only.
-   */
+  /** Completes with the state machine's decision. Fails with {@link LogException} only. */
   public CompletionStage<Decision> propose(Command command, Origin origin) {
     return propose(List.of(command), origin).getFirst();
   }
@@ -169,8 +154,7 @@ public final class Proposer {
       bytes.add(proposal.bytes());
       outcomes.add(proposal.outcome());
     }
-    // Appends the command that assigns tasks to workers, unless disk space is low: running tasks
-    // need the space that remains.
+    // Assigns no tasks while disk space is low, because running tasks need what remains.
     if (accepting()) {
       closing
           .get()

@@ -10,10 +10,7 @@ import java.time.Duration;
  * that the servers' load does not. Every server derives it from the state.
  */
 public final class RenewalInterval {
-  /**
-   * The shortest interval between lease renewals. Small clusters, workers embedded in servers, and
-   * earlier releases use it.
-   */
+  /** Used by small clusters, workers embedded in servers, and earlier releases. */
   public static final Duration SHORTEST = Duration.ofMillis(500);
 
   /** The longest interval. A hung worker keeps receiving new tasks for about this long. */
@@ -24,9 +21,7 @@ public final class RenewalInterval {
 
   private RenewalInterval() {}
 
-  /**
-   * Computes the lease renewal interval from the number of workers. May be called by any thread.
-   */
+  /** May be called by any thread. */
   public static Duration of(State state) {
     if (!state.level().has(Feature.LARGE_CLUSTERS)) {
       return SHORTEST;

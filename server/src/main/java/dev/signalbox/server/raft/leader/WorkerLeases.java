@@ -18,9 +18,7 @@ import java.util.TreeMap;
  * replicated, and lasts one Raft term.
  */
 final class WorkerLeases {
-  /**
-   * A worker that has not renewed for this long gets no new attempts, but keeps its running ones.
-   */
+  /** A worker that is silent for this long gets no new attempts, but keeps its running ones. */
   private static final long SILENT_NS_MAX = 3_000_000_000L;
 
   private final long leaseNs;
@@ -29,25 +27,15 @@ final class WorkerLeases {
   private final Map<WorkerId, Long> renewedNs =
       new TreeMap<>(Comparator.comparing(WorkerId::value));
 
-  /**
-   * Until when each worker may get new attempts. Includes only workers that asked this leader for
-   * them.
-   */
+  /** Until when each worker that has asked this leader for new attempts may get them. */
   private final Map<WorkerId, Long> readyUntilNs = new HashMap<>();
 
-  /**
-   * @param known the registered workers, whose leases the previous leader may have just renewed
-   */
+  /** Assumes that the previous leader has just renewed the leases of the {@code known} workers. */
   WorkerLeases(long leaseNs, Collection<WorkerId> known, long nowNs) {
     this.leaseNs = leaseNs;
     known.forEach(worker -> renewedNs.put(worker, nowNs));
   }
 
-  /**
-   * Renews a worker's lease.
-   *
-   * @param takesNew whether the worker accepts new attempts
-   */
   void renew(WorkerId worker, boolean takesNew, long nowNs) {
     renew(worker, takesNew, nowNs, RenewalInterval.SHORTEST);
   }
@@ -85,10 +73,7 @@ final class WorkerLeases {
     return working;
   }
 
-  /**
-   * Removes and returns the workers whose leases have expired, so their attempts have certainly
-   * ended.
-   */
+  /** Removes and returns the workers whose leases, and so their attempts, have certainly ended. */
   List<WorkerId> over(long nowNs) {
     List<WorkerId> over = new ArrayList<>();
     renewedNs.forEach(

@@ -60,15 +60,11 @@ public final class DiskGate {
   private final LongSupplier nanoClock;
   private final long clientFreeMin;
   private final long hardFreeMin;
-  private volatile SpaceSample look;
+  private volatile SpaceSample sample;
 
   private record SpaceSample(long usable, long atNs) {}
 
-  /**
-   * Creates a gate for the directory's file system.
-   *
-   * @param reserve bytes that the log may preallocate in addition to an entry
-   */
+  /** The log may preallocate {@code reserve} bytes in addition to an entry. */
   public DiskGate(Path dir, SpaceProbe probe, Limits limits, long reserve, LongSupplier nanoClock)
       throws IOException {
     this.dir = dir;
@@ -77,14 +73,10 @@ public final class DiskGate {
     long total = probe.totalBytes();
     this.hardFreeMin = Math.min(limits.hardFreeMin(), total / 50) + reserve;
     this.clientFreeMin = Math.max(hardFreeMin, Math.min(limits.clientFreeMin(), total / 10));
-    this.look = new SpaceSample(probe.usableBytes(), nanoClock.getAsLong());
+    this.sample = new SpaceSample(probe.usableBytes(), nanoClock.getAsLong());
   }
 
-  /**
-   * Whether a write would leave at least {@code hardFreeMin} bytes free.
-   *
-   * @param bytes the size of this write and all writes in flight
-   */
+  /** Whether a write leaves {@code hardFreeMin} free. The size includes all writes in flight. */
   public boolean fits(long bytes) {
     return usable() >= hardFreeMin + bytes;
   }
@@ -103,7 +95,7 @@ public final class DiskGate {
   }
 
   private long usable() {
-    SpaceSample last = look;
+    SpaceSample last = sample;
     long now = nanoClock.getAsLong();
     if (now - last.atNs < SAMPLE_AGE_MAX_NS) {
       return last.usable;
@@ -115,7 +107,7 @@ public final class DiskGate {
       // Treat a disk that cannot be queried as full.
       usable = 0;
     }
-    look = new SpaceSample(usable, now);
+    sample = new SpaceSample(usable, now);
     return usable;
   }
 

@@ -12,20 +12,10 @@ public interface Group {
   /** The group of a log that will never have a second member. */
   Group ALONE = new Alone();
 
-  /**
-   * A server in the Raft group.
-   *
-   * @param id stored in its data directory; never changes
-   * @param address the host:port that other servers connect to
-   */
+  /** A server's permanent id, and the host:port that other servers connect to. */
   record Member(String id, String address) {}
 
-  /**
-   * The group's membership.
-   *
-   * @param voters an entry is committed when a quorum of them has it
-   * @param learners replicate the log, but do not vote
-   */
+  /** A quorum of the voters commits an entry. Learners only replicate the log. */
   record Members(List<Member> voters, List<Member> learners) {
     public Members {
       voters = List.copyOf(voters);
@@ -78,12 +68,7 @@ public interface Group {
   /** Each member's replication progress, this one first. Only the leader lists the others. */
   List<Progress> progress();
 
-  /**
-   * A member's replication progress.
-   *
-   * @param index its last log entry
-   * @param silentMs the time since its last response
-   */
+  /** A member's last log index, and the time since its last response. */
   record Progress(String member, long index, long silentMs) {}
 
   /** This member's term and commit index; zeros while its log is not open. */
@@ -101,7 +86,6 @@ public interface Group {
     return Optional.empty();
   }
 
-  /** A group with a single member. */
   final class Alone implements Group {
     private static final Member SELF = new Member("n1", "");
 

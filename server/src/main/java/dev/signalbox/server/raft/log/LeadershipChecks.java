@@ -17,10 +17,7 @@ import java.util.function.Supplier;
 public final class LeadershipChecks {
   private static final long NOT_LEADING = -1;
 
-  /**
-   * A leadership check normally asks only the followers that answered the last one. Every Nth check
-   * asks all of them, to find those that answer fastest.
-   */
+  /** Every Nth check asks all followers instead of the last quorum, to find the fastest. */
   private static final int ASK_ALL_EVERY = 16;
 
   private record Check(long number, long commitIndex, CompletableFuture<Void> confirmed) {}

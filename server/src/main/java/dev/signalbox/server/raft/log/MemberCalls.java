@@ -11,12 +11,6 @@ public interface MemberCalls {
         throw new IOException("this log has no way to reach " + address);
       };
 
-  /**
-   * Calls another member and waits for its response.
-   *
-   * @param address the member's host:port
-   * @param request passed to that member's {@link Group#receive}
-   * @throws IOException if no response arrives within the timeout
-   */
+  /** Calls {@link Group#receive} at a host:port, and waits. Throws on a timeout. */
   byte[] call(String address, byte[] request) throws IOException;
 }

@@ -21,10 +21,7 @@ public interface Archive {
 
   Optional<Run> find(RunId run);
 
-  /**
-   * Loads the job files (assets) that a finished run refers to. Returns the reference unchanged if
-   * they are missing.
-   */
+  /** Loads a finished run's assets. Returns the reference unchanged if they are missing. */
   default Assets findAssets(Assets reference) {
     return reference;
   }

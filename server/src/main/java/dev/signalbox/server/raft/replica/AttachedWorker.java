@@ -182,9 +182,7 @@ public final class AttachedWorker {
     return environment;
   }
 
-  /**
-   * The attempt, if it is still to be started: a later command of the same entry may have ended it.
-   */
+  /** Empty unless the attempt is still to be started: the same entry may have ended it. */
   private Optional<WorkerPort.Held> assigned(AttemptKey key, int task, State state) {
     return state
         .run(key.run())

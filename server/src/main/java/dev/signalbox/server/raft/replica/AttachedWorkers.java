@@ -28,9 +28,7 @@ public final class AttachedWorkers {
   private volatile BiConsumer<WorkerId, WorkerPort.Held> observer = (_, _) -> {};
   private volatile Supplier<String> uiUrl = () -> "";
 
-  /**
-   * @param state read only while the lock is held
-   */
+  /** The state is read only while the lock is held. */
   AttachedWorkers(Object lock, Supplier<State> state, StateApplier.Ports ports) {
     this.lock = lock;
     this.state = state;
@@ -51,18 +49,12 @@ public final class AttachedWorkers {
     return worker;
   }
 
-  /**
-   * The observer gets each attempt that is handed to a worker. It runs under the lock, and must not
-   * block.
-   */
+  /** Observes each attempt handed to a worker. It runs under the lock, and must not block. */
   public void observe(BiConsumer<WorkerId, WorkerPort.Held> handedOver) {
     observer = handedOver;
   }
 
-  /**
-   * Sets the web UI's URL for links from tasks to their runs. It ends with a slash, and is read
-   * under the lock.
-   */
+  /** Sets the web UI's URL for tasks. It ends with a slash, and is read under the lock. */
   public void linkTo(Supplier<String> webUi) {
     uiUrl = webUi;
   }
@@ -92,10 +84,7 @@ public final class AttachedWorkers {
     attached.values().forEach(AttachedWorker::forgetLease);
   }
 
-  /**
-   * Delivers each start or stop instruction to its worker, if that worker is attached to this
-   * server. The caller must hold the lock.
-   */
+  /** The caller must hold the lock. */
   void send(List<Effect> effects) {
     for (Effect effect : effects) {
       AttachedWorker worker = attached.get(effect.worker());

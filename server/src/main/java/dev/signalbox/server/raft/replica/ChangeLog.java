@@ -57,8 +57,7 @@ public final class ChangeLog {
   }
 
   /**
-   * Discards the buffered changes and skips to this log index, because the state was restored from
-   * a snapshot taken there.
+   * Discards the buffered changes, because the state was restored from a snapshot at this index.
    */
   public synchronized void skipTo(long entry) {
     if (entry > index) {
@@ -90,7 +89,6 @@ public final class ChangeLog {
     return new Reader(waiter);
   }
 
-  /** A client's subscription to the changes. */
   public final class Reader implements AutoCloseable {
     private final Wakeups.Waiter waiter;
 
@@ -98,10 +96,7 @@ public final class ChangeLog {
       this.waiter = waiter;
     }
 
-    /**
-     * Returns the changes after a log index. Only copies references, because the thread that
-     * applies log entries needs the same lock.
-     */
+    /** Only copies references, because the apply thread needs the same lock. */
     public Slice after(long entry) {
       synchronized (ChangeLog.this) {
         waiting.add(waiter);

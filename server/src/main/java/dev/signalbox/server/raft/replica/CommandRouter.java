@@ -39,8 +39,7 @@ public final class CommandRouter implements Proposals {
     this.limits = applier.ports().settings().limits();
     this.proposer =
         new Proposer(log, applier.ports().clock().leader(), IN_FLIGHT, applier::closing);
-    // Checks leadership on every send, because this server may itself become the leader while a
-    // command waits to be forwarded.
+    // This server may itself become the leader while a command waits to be forwarded.
     Forwarder.Transport transport =
         (commands, origin) ->
             applier.leadingNow() ? proposeHere(commands, origin) : leader.send(commands, origin);
@@ -52,10 +51,7 @@ public final class CommandRouter implements Proposals {
     applier.proposeTo(proposer, log.group());
   }
 
-  /**
-   * Proposes an internal command, which is accepted even when the disk is full. Fails with a {@link
-   * LogException}.
-   */
+  /** Proposes an internal command, even on a full disk. Fails with a {@link LogException}. */
   public CompletionStage<Decision> report(Command command) {
     Command readable = OlderReports.at(applier.state().level(), command);
     return route(List.of(readable), Origin.INTERNAL).getFirst();
@@ -101,10 +97,7 @@ public final class CommandRouter implements Proposals {
     return rejection().map(why -> new LogException(LogException.Kind.DISK_FULL, why));
   }
 
-  /**
-   * Whether runs or jobs exceed this server's own memory limit. That limit applies only if the
-   * cluster has no replicated one, as below feature level 5.
-   */
+  /** This server's own memory limit applies only without a replicated one, as below level 5. */
   private boolean exceedsHeap(StateKind kind) {
     StateBudget budget = applier.state().budget();
     return budget.clusterLimitBytes() == 0 && budget.clusterBytes(kind) >= limits.bytes();
@@ -127,8 +120,7 @@ public final class CommandRouter implements Proposals {
   @Override
   public CompletionStage<Decision> cancel(RunId run, StopCause cause, String message) {
     if (log.rejection().isPresent()) {
-      // The disk is nearly full, so writing the cancellation to the log may have to wait. Stops the
-      // run's tasks now, because they may be what is filling the disk.
+      // The cancellation may have to wait for disk space, which the run's tasks may be using up.
       applier.workers().stopUnwritten(run, cause);
     }
     return forClient(report(new RunCommand.CancelRun(run, cause, message)));

@@ -7,10 +7,7 @@ import dev.signalbox.core.job.Bounds;
 
 /** Sends an alert when a cluster component, such as backups, fails or recovers. */
 public record ComponentAlert(Replica replica, String component) {
-  /**
-   * Call this after every health check. Only the leader alerts, and only if the status has changed.
-   * Does not block.
-   */
+  /** Call after every health check. Only the leader alerts, and only on a change. Never blocks. */
   public void report(boolean failing, String detail) {
     String id = Incident.COMPONENT + component;
     Alerts alerts = replica.alerts();

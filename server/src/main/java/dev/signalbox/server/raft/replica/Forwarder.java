@@ -34,9 +34,7 @@ public final class Forwarder {
     List<CompletableFuture<Decision>> send(List<Command> commands, Origin origin);
   }
 
-  /**
-   * @param uncertain whether an earlier send of the command may have taken effect
-   */
+  /** A command is {@code uncertain} if an earlier send may have taken effect. */
   private record Pending(Command command, CompletableFuture<Decision> outcome, boolean uncertain) {}
 
   private final long sender;
@@ -46,12 +44,7 @@ public final class Forwarder {
   private final TreeSet<Long> pendingSequences = new TreeSet<>();
   private long nextSequence;
 
-  /**
-   * Creates a forwarder.
-   *
-   * @param sender a random id for this process, which the state machine uses with a sequence number
-   *     to detect resent commands
-   */
+  /** The sender is a random id for this process, by which the state machine detects resends. */
   public Forwarder(long sender, Supplier<FeatureLevel> level, Transport transport, Timers timers) {
     this.sender = sender;
     this.level = level;

@@ -23,10 +23,10 @@ import org.jspecify.annotations.Nullable;
  * so different hashes mean that their states have diverged.
  */
 public final class HashedState implements Applier, AutoCloseable {
-  private static final int KEPT = 64;
+  private static final int HASHES_MAX = 64;
 
-  private final StateApplier loop;
-  private final long every;
+  private final StateApplier applier;
+  private final long entriesPerHash;
 
   /** Hashing may take seconds, so a separate thread keeps a server with few CPUs responsive. */
   private final ExecutorService hashing =
@@ -36,12 +36,9 @@ public final class HashedState implements Applier, AutoCloseable {
   private final ConcurrentSkipListMap<Long, Long> hashes = new ConcurrentSkipListMap<>();
   private long last;
 
-  /**
-   * @param every how many entries lie between two hashes
-   */
-  public HashedState(StateApplier loop, long every) {
-    this.loop = loop;
-    this.every = every;
+  public HashedState(StateApplier applier, long entriesPerHash) {
+    this.applier = applier;
+    this.entriesPerHash = entriesPerHash;
   }
 
   /** The latest state hashes, by log index. */
@@ -51,15 +48,15 @@ public final class HashedState implements Applier, AutoCloseable {
 
   @Override
   public void restore(@Nullable Path snapshotDir, long index) throws IOException {
-    loop.restore(snapshotDir, index);
+    applier.restore(snapshotDir, index);
     last = index;
   }
 
   @Override
   public boolean apply(long index, byte[] entry, @Nullable Object local) {
-    boolean urgent = loop.apply(index, entry, local);
-    if (last / every != index / every) {
-      StateCodec.Copy copy = loop.copy();
+    boolean urgent = applier.apply(index, entry, local);
+    if (last / entriesPerHash != index / entriesPerHash) {
+      StateCodec.Copy copy = applier.copy();
       hashing.execute(() -> hashed(index, copy));
     }
     last = index;
@@ -68,7 +65,7 @@ public final class HashedState implements Applier, AutoCloseable {
 
   private void hashed(long index, StateCodec.Copy copy) {
     hashes.put(index, hash(copy));
-    while (hashes.size() > KEPT) {
+    while (hashes.size() > HASHES_MAX) {
       hashes.pollFirstEntry();
     }
   }
@@ -86,23 +83,20 @@ public final class HashedState implements Applier, AutoCloseable {
 
   @Override
   public SnapshotWriter snapshot(long index) {
-    return loop.snapshot(index);
+    return applier.snapshot(index);
   }
 
   @Override
   public void leading(long term) {
-    loop.leading(term);
+    applier.leading(term);
   }
 
   @Override
   public void following() {
-    loop.following();
+    applier.following();
   }
 
-  /**
-   * Stops the hashing thread. Call it after the Raft log has been closed, so that no more hashes
-   * are requested.
-   */
+  /** Call it after the Raft log has been closed, so that no more hashes are requested. */
   @Override
   public void close() {
     hashing.shutdownNow();

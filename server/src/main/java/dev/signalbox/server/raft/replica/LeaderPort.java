@@ -10,9 +10,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/**
- * How a follower reaches the leader. The cluster layer implements it, and so does the simulator.
- */
+/** How a follower reaches the leader. The cluster layer and the simulator implement it. */
 public interface LeaderPort extends Forwarder.Transport {
   /** The port for a single server. Each server process needs a different sender id. */
   static LeaderPort none(long senderId) {

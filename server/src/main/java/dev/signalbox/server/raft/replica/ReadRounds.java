@@ -37,9 +37,7 @@ final class ReadRounds implements ReadBarrier {
     }
   }
 
-  /**
-   * A request for the leader's read index. It serves only reads that arrived before it was sent.
-   */
+  /** A request for the read index. It serves only reads that arrived before it was sent. */
   private static final class Request {
     private final Optional<Group.Member> leader;
     private final List<Batch> batches;
@@ -107,10 +105,7 @@ final class ReadRounds implements ReadBarrier {
     return leaderlessNs() > CUT_OFF_NS;
   }
 
-  /**
-   * The nanoseconds since this server last knew a leader. Only this method records that time, so it
-   * must also be called periodically.
-   */
+  /** Must also be called periodically, because only it records when a leader was last known. */
   long leaderlessNs() {
     long nowNs = timers.nanos();
     if (group.leader().isPresent()) {
@@ -136,10 +131,7 @@ final class ReadRounds implements ReadBarrier {
     Uncaught.watch(readIndex.get().whenComplete((index, _) -> answered(request, index)));
   }
 
-  /**
-   * Handles the leader's reply to a read index request. The index is null if the request failed, in
-   * which case the timer sends another.
-   */
+  /** The index is null if the request failed, in which case the timer sends another. */
   private void answered(Request request, @Nullable Long index) {
     synchronized (this) {
       if (request.equals(inFlight)) {
@@ -175,13 +167,11 @@ final class ReadRounds implements ReadBarrier {
       long nowNs = timers.nanos();
       late = waiting.stream().filter(batch -> nowNs - batch.deadlineNs >= 0).toList();
       waiting.removeAll(late);
-      // Closes the batches to new reads. A batch has one deadline, so a read that joined late would
-      // time out early.
+      // A batch has one deadline, so a read that joined late would time out early.
       waiting.forEach(batch -> batch.open = false);
       Request request = inFlight;
       if (request != null && (!request.leader.equals(group.leader()) || !late.isEmpty())) {
-        // Abandons the pending request after a leader change or timeout, so that a new one can be
-        // sent. A frozen former leader would never answer it.
+        // Allows a new request, because a frozen former leader would never answer this one.
         inFlight = null;
       }
       timerSet = false;

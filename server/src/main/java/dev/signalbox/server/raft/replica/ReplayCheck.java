@@ -54,8 +54,7 @@ final class ReplayCheck {
       for (RunId id : page) {
         Optional<Run> live = state.run(id);
         if (live.isPresent() || id.value() >= state.nextRun()) {
-          // Ignores archived runs that ended after the last replayed entry. The archive can have
-          // such runs if it copied them from another server.
+          // The archive may have copied runs that ended later from another server.
           archive
               .find(id)
               .filter(

@@ -30,10 +30,7 @@ public final class Replica implements ReplicatedState {
   private final LeaseGrants leases;
   private final ReadRounds barrier;
 
-  /**
-   * Whether this server has been the leader since it became the only member. If so, its state is up
-   * to date.
-   */
+  /** Whether this server has led since it became the only member, and so is up to date. */
   private volatile boolean ledAlone;
 
   /** Runs that clients have polled here, and whose leases the leader has yet to renew. */
@@ -76,10 +73,7 @@ public final class Replica implements ReplicatedState {
     commands.start();
   }
 
-  /**
-   * Fires due timers and, on the leader, renews the local worker's lease. Called a few times a
-   * second, and when a timer is due.
-   */
+  /** Fires timers and renews the leader's own lease. Called a few times a second, or when due. */
   public void tick() {
     applier.tick();
     var _ = barrier.leaderlessNs();

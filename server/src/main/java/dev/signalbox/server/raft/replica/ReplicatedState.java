@@ -56,9 +56,6 @@ public interface ReplicatedState {
   /** The latest changes of the state. Each is added after it is visible to readers. */
   ChangeLog changes();
 
-  /**
-   * Records that a client has polled the run, so that it is not cancelled as abandoned. Cheap, and
-   * not replicated.
-   */
+  /** Records a client's poll, so the run is not cancelled as abandoned. Cheap; not replicated. */
   void fetched(RunId run);
 }

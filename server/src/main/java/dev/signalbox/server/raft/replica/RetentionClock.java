@@ -20,7 +20,7 @@ public final class RetentionClock {
 
   private final InstantSource wall;
   private final LongSupplier monotonicNs;
-  private final long keptMs;
+  private final long retentionMs;
   private Seen seen;
   private long seenNs;
   private boolean begun;
@@ -44,18 +44,14 @@ public final class RetentionClock {
     }
   }
 
-  /**
-   * @param monotonicNs a clock that also advances while the machine is suspended
-   * @param kept the retention period
-   */
-  public RetentionClock(InstantSource wall, LongSupplier monotonicNs, Duration kept, Seen seen) {
+  /** The monotonic clock must also advance while the machine is suspended. */
+  public RetentionClock(InstantSource wall, LongSupplier monotonicNs, Duration retention, Seen seen) {
     this.wall = wall;
     this.monotonicNs = monotonicNs;
-    this.keptMs = kept.toMillis();
+    this.retentionMs = retention.toMillis();
     this.seen = seen;
     seenNs = monotonicNs.getAsLong();
-    // Restores jumpedBefore from the saved state. Only a clock jump while the previous process was
-    // running pauses deletion for longer than DOUBT_MS.
+    // Only a jump while the previous process ran pauses deletion for longer than DOUBT_MS.
     jumpedBefore = seen.doubtedUntilMs - seen.lastMs > DOUBT_MS;
   }
 
@@ -69,7 +65,7 @@ public final class RetentionClock {
     long expectedMs = seen.lastMs + (nowNs - seenNs) / 1_000_000;
     boolean jumped = Math.abs(nowMs - expectedMs) > JUMP_MS_MIN;
     long beforeMs = seen.lastMs;
-    long doubtMs = begun ? Math.max(DOUBT_MS, keptMs) : DOUBT_MS;
+    long doubtMs = begun ? Math.max(DOUBT_MS, retentionMs) : DOUBT_MS;
     seen = new Seen(jumped ? nowMs + doubtMs : seen.doubtedUntilMs, nowMs);
     seenNs = nowNs;
     begun = true;

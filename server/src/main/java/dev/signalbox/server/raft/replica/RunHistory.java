@@ -18,10 +18,7 @@ public interface RunHistory {
   /** Returns the run with its job's files (assets) loaded, if they can be found. */
   Run withAssets(Run run);
 
-  /**
-   * Lists this server's run ids below {@code beforeId}, newest first. Always fast, because it needs
-   * no search index.
-   */
+  /** This server's run ids below {@code beforeId}, newest first. Fast: needs no search index. */
   List<RunId> ids(long beforeId, int limit);
 
   /**
@@ -37,10 +34,7 @@ public interface RunHistory {
     return filter.matches(run);
   }
 
-  /**
-   * The latest runs of each job, found in one query. For a job that is missing from the result, the
-   * caller must use {@link #list}.
-   */
+  /** The latest runs of each job, in one query. Use {@link #list} for a job that is missing. */
   default Map<String, List<RunRow>> recent(Collection<String> jobs, int limit) {
     return isComplete() ? search().recent(jobs, limit) : Map.of();
   }
@@ -51,11 +45,7 @@ public interface RunHistory {
   /** Filters the runs that this server has; see {@link #isComplete}. */
   RunSearch search();
 
-  /**
-   * Adds the matching runs to the tally.
-   *
-   * @return false if runs may be missing
-   */
+  /** Adds the matching runs to the tally. Returns false if runs may be missing. */
   default boolean count(RunFilter filter, RunTally into) {
     boolean complete = isComplete();
     search().count(filter, into);

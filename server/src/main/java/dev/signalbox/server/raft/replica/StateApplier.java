@@ -92,8 +92,7 @@ public final class StateApplier implements Applier {
   @Override
   public synchronized void restore(@Nullable Path snapshotDir, long index) throws IOException {
     State restored = StateFile.read(snapshotDir, index, first);
-    // Uses the state's last applied index, not the snapshot's. The latter may belong to a
-    // Raft-internal entry, which the state and the archive never see.
+    // The snapshot's index may be that of a Raft-internal entry, which the archive never sees.
     ports.archive().logBegins(restored.index());
     state = restored;
     show();
@@ -145,8 +144,7 @@ public final class StateApplier implements Applier {
         batch.outcomes().get(i).complete(decisions.get(i));
       }
     }
-    // Returning true makes the leader notify followers of this commit at once. Their workers may be
-    // waiting for instructions, and their clients for the runs that ended.
+    // Followers must learn of this commit at once if their workers or clients may be waiting.
     return !effects.isEmpty() || !ended.isEmpty();
   }
 
@@ -199,13 +197,10 @@ public final class StateApplier implements Applier {
     Leader begun = new Leader(state, to, ports.clock(), ports.settings(), this::lost);
     leader = begun;
     begun.begin(raisesLevelAtOnce());
-    keepWorking(begun);
+    renewOwnLease(begun);
   }
 
-  /**
-   * Whether the feature level can be raised immediately, because the log is empty or there is no
-   * other server or worker.
-   */
+  /** True if the level is outdated, and the log is empty or there is no other server or worker. */
   public synchronized boolean raisesLevelAtOnce() {
     boolean alone =
         group.members().all().count() <= 1
@@ -214,10 +209,7 @@ public final class StateApplier implements Applier {
     return state.level().isBelow(FeatureLevel.CURRENT) && (alone || state.index() == 0);
   }
 
-  /**
-   * Ends the leader's duties. Not synchronized, because the caller may hold the Raft log's locks,
-   * which could deadlock.
-   */
+  /** Not synchronized, because the caller may hold the Raft log's locks, which could deadlock. */
   @Override
   public void following() {
     leads = false;
@@ -235,22 +227,18 @@ public final class StateApplier implements Applier {
   public synchronized void tick() {
     Leader now = leader;
     if (now != null) {
-      keepWorking(now);
+      renewOwnLease(now);
       now.tick();
     }
   }
 
-  /** The delay until the next {@link #tick} is due, at most {@code maxMs}. */
   synchronized long idleMs(long maxMs) {
     Leader now = leader;
     return now == null ? maxMs : now.idleMs(maxMs);
   }
 
-  /**
-   * Renews the local worker's lease, without a time limit on a single server. In a cluster, {@link
-   * LeaseGrants} extends it.
-   */
-  private void keepWorking(Leader now) {
+  /** A single server's worker gets an endless lease. In a cluster, see {@link LeaseGrants}. */
+  private void renewOwnLease(Leader now) {
     now.renew(ports.settings().worker(), !stopping);
     if (group.members().all().count() <= 1) {
       workers.extendLease(workers.own(), ENDLESS);
@@ -280,9 +268,7 @@ public final class StateApplier implements Applier {
     }
   }
 
-  /**
-   * The listener is called for each worker that is lost while this server leads. It must not block.
-   */
+  /** Reports each worker that is lost while this server leads. The listener must not block. */
   public void onWorkerLost(BiConsumer<AttemptCommand.LoseWorker, Decision.Accepted> listener) {
     losses = listener;
   }

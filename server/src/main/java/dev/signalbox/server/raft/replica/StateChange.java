@@ -27,10 +27,7 @@ import java.util.List;
 
 /** A change that clients can see. It holds no run or job, so that it is small. */
 public sealed interface StateChange {
-  /**
-   * The {@link #name} of changes that belong to no namespace. A user with a role in any namespace
-   * may see them.
-   */
+  /** The {@link #name} of changes that a user with a role in any namespace may see. */
   String SHARED = "";
 
   /** The name for changes that are visible only with a role in all namespaces. */
@@ -80,8 +77,7 @@ public sealed interface StateChange {
           if (ofRun instanceof RunEvent.RunSubmitted(Run submitted)) {
             add(submitted);
           } else {
-            // If the run is no longer in the state, it ended in this log entry, and is reported
-            // through accepted.ended() instead.
+            // A run that is no longer in the state is reported through accepted.ended().
             state.run(last).ifPresent(this::add);
           }
         }

@@ -9,7 +9,6 @@ import dev.signalbox.core.state.State;
 final class WaitingRuns {
   private WaitingRuns() {}
 
-  /** Returns the run with a message that says what it is waiting for, if it is blocked. */
   static Run explained(Run run, State state) {
     if (state.held(run)) {
       String job = run.spec().name();
@@ -40,10 +39,6 @@ final class WaitingRuns {
         .orElse(run);
   }
 
-  /**
-   * Sets the run's message to the reason why it waits. If the run is already marked as late,
-   * appends the reason to that message instead.
-   */
   private static Run waiting(Run run, String why) {
     return run.waiting(run.isLate() ? run.message() + "; " + why : why);
   }

@@ -16,7 +16,6 @@ public final class Wakeups {
   private final Set<Waiter> withoutRun = ConcurrentHashMap.newKeySet();
   private volatile boolean closed;
 
-  /** Starts listening for changes to the run. */
   public Waiter listen(RunId run) {
     Waiter waiter = new Waiter(run);
     waiters.compute(run, (id, all) -> with(all, waiter));
@@ -38,7 +37,6 @@ public final class Wakeups {
     }
   }
 
-  /** The runs that have waiters. */
   public Set<RunId> awaited() {
     return Set.copyOf(waiters.keySet());
   }
@@ -90,9 +88,9 @@ public final class Wakeups {
           }
           lock.wait(leftMs);
         }
-        boolean came = signalled;
+        boolean woken = signalled;
         signalled = false;
-        return came;
+        return woken;
       }
     }
 

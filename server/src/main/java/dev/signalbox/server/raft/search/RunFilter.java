@@ -26,7 +26,6 @@ public record RunFilter(
     TimeRange created,
     TimeRange ended,
     boolean late) {
-  /** Every reason for starting a run, except an interactive session. */
   public static final Set<Cause> WITHOUT_SESSIONS =
       Set.copyOf(EnumSet.complementOf(EnumSet.of(Cause.SESSION)));
 

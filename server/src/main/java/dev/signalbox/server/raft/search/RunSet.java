@@ -19,8 +19,7 @@ public interface RunSet {
 
       @Override
       public void collect(RunFilter filter, NewestRuns into) {
-        // Compares the job name before the full filter, because it is cheaper, and building a data
-        // lineage graph calls this for each of thousands of jobs.
+        // The name is cheaper to check, and a lineage graph calls this for thousands of jobs.
         String name = filter.names().exact();
         for (RunRow row : rows.reversed()) {
           if ((name.isEmpty() || name.equals(row.name())) && filter.matches(row)) {

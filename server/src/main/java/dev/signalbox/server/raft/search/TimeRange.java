@@ -13,7 +13,6 @@ public record TimeRange(long fromMs, long beforeMs) {
     return maxMs >= fromMs && minMs < beforeMs && fromMs < beforeMs;
   }
 
-  /** This range, trimmed to start no earlier than {@code ms}. */
   public TimeRange notBefore(long ms) {
     return new TimeRange(Math.max(fromMs, ms), beforeMs);
   }

@@ -33,10 +33,7 @@ public final class AuditLog implements AutoCloseable {
   private static final long COPY_MS = 1_000;
   private static final long BUFFER_BYTES_MAX = 32L * 1024 * 1024;
 
-  /**
-   * How long the deletion of expired audit entries pauses after the wall clock has jumped, in case
-   * the new time is wrong.
-   */
+  /** How long deletion pauses after the wall clock has jumped, in case the new time is wrong. */
   private static final Duration CLOCK_DOUBT = Duration.ofDays(7);
 
   private final Path dir;
@@ -80,8 +77,7 @@ public final class AuditLog implements AutoCloseable {
   private Optional<String> namespaceOfRun(String run) {
     OptionalLong number = RunId.parse(run);
     if (number.isEmpty()) {
-      // Not a run id. Clients may give a job's name to mean its latest run, and that name includes
-      // the namespace.
+      // A job's name stands for its latest run, and includes the namespace.
       return Optional.of(run).filter(FullName::is).map(FullName::namespace);
     }
     try {
@@ -138,12 +134,7 @@ public final class AuditLog implements AutoCloseable {
     return store.expire((nowMs - AuditSettings.of(settings.now()).retentionMs()) * 1_000);
   }
 
-  /**
-   * Writes the queued audit entries to disk, and returns false if that fails, which the writer
-   * logs.
-   *
-   * @param withRepeats whether to also write the counts of repeated calls that are not yet due
-   */
+  /** False on a failure, which the writer logs. {@code withRepeats} adds counts not yet due. */
   private boolean flush(boolean withRepeats) {
     try {
       if (withRepeats) {

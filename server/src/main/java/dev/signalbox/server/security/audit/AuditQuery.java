@@ -18,16 +18,12 @@ import java.util.OptionalLong;
  * @param after the last timestamp of the previous page, in microseconds
  */
 record AuditQuery(ListAuditRequest filter, OptionalLong after, int size) {
-  /**
-   * The most rows scanned for one page. Bounds the query's time when few rows match all filters.
-   */
+  /** Bounds the time for one page when few rows match all filters. */
   static final int SCANNED_ROWS_MAX = 200_000;
 
   private static final int PAGE_BYTES_MAX = 2 * 1024 * 1024;
 
-  /**
-   * @param last where the next page continues; empty on the last one
-   */
+  /** The next page continues after {@code last}, which is empty on the final page. */
   record Page(List<AuditEntry> entries, OptionalLong last) {}
 
   Page run(Connection reader) throws SQLException, IOException {

@@ -62,9 +62,7 @@ record AuditService(AuditLog log, AuthStore settings) {
     if (!continued && !request.getPageToken().isEmpty()) {
       throw ApiErrors.badRequest("page_token is not the next_page_token of an audit listing");
     }
-    if (settings.now().authority().isEmpty()) {
-      var _ = settings.authority();
-    }
+    var _ = settings.authority();
     var response = ListAuditResponse.newBuilder();
     if (!continued || !token.group(2).equals(log.origin())) {
       response.addAllIncompleteServers(log.catchUp());

@@ -211,8 +211,7 @@ final class AuditStore implements AutoCloseable {
       Connection connection = writer;
       return work.on(connection == null ? openWriter() : connection);
     } catch (SQLException e) {
-      // Closing the connection rolls back the transaction. The next write reopens the database, and
-      // reloads the last stored sequence numbers.
+      // Closing rolls back. The next write reopens the database, and reloads the sequence numbers.
       closeWriter();
       throw failure(e);
     } finally {

@@ -30,7 +30,6 @@ final class AuditWriter {
 
   private static final int BATCH_MAX = 5_000;
 
-  /** Where entries become durable. */
   interface Sink {
     void add(List<AuditEntry> entries) throws IOException;
   }
@@ -55,9 +54,7 @@ final class AuditWriter {
   private long droppedRecorded;
   private volatile boolean failing;
 
-  /**
-   * @param bytesMax the limit of the queue, and also of the entries that wait for the disk
-   */
+  /** {@code bytesMax} limits the queue, and also the entries that wait for the disk. */
   AuditWriter(String server, Sink sink, InstantSource clock, long bytesMax) {
     this.server = server;
     this.origin = server + "-" + UUID.randomUUID().toString().substring(24);
@@ -86,10 +83,7 @@ final class AuditWriter {
     }
   }
 
-  /**
-   * Whether the queue stays under half full with this many more bytes. The other half is left for
-   * small audit entries.
-   */
+  /** Whether the queue stays under half full. The other half is left for small entries. */
   boolean hasRoom(long bytes) {
     return queuedBytes.get() + bytes < bytesMax / 2;
   }
@@ -132,10 +126,7 @@ final class AuditWriter {
     }
   }
 
-  /**
-   * Assigns the entry's id and adds it to the backlog. The id stays the same when a failed write is
-   * retried, so the entry is never stored twice.
-   */
+  /** Assigns the id before the first write, so that a retry never stores the entry twice. */
   private void append(AuditEntry entry) {
     AuditEntry numbered =
         entry.toBuilder().setServer(server).setId(AuditStore.id(origin, ++sequence)).build();

@@ -39,11 +39,7 @@ record CallEntries(Function<String, Optional<String>> namespaceOfRun) {
   private static final Set<String> NAMESPACES = Set.of("namespace", "weight", "armada-queue");
   private static final int NAMES_MAX = 5;
 
-  /**
-   * One entry, or one for each item of a batch.
-   *
-   * @param base who called what, when, and with which outcome
-   */
+  /** One entry, or one per batch item. The base has the caller, operation, time and outcome. */
   List<AuditEntry> of(Dispatcher.Call call, AuditEntry base) {
     Message request = call.request();
     Message response = call.response();
@@ -55,8 +51,6 @@ record CallEntries(Function<String, Optional<String>> namespaceOfRun) {
     if (results.isEmpty()) {
       return List.of(entry(call, base, request, response, call.resource(request)));
     }
-    // If the request's only field is a list, each of its items is paired with one result and gets
-    // its own audit entry.
     List<Message> items =
         request != null && request.getDescriptorForType().getFields().size() == 1
             ? firstList(request)
@@ -97,8 +91,7 @@ record CallEntries(Function<String, Optional<String>> namespaceOfRun) {
   }
 
   private static AuditEntry item(AuditEntry base, Message result, int index) {
-    // Offsets each batch item's timestamp by its index, in microseconds. Audit listings sort and
-    // paginate by timestamp, so this keeps the items in order and lets a page end between them.
+    // Distinct timestamps keep the items in order, and let a page end between them.
     var entry = base.toBuilder().setTime(AuditTimes.timestamp(AuditTimes.micros(base) + index));
     Object error = field(result, "error").orElse("");
     String code = error instanceof Error known ? known.getCode() : error.toString();
@@ -129,10 +122,7 @@ record CallEntries(Function<String, Optional<String>> namespaceOfRun) {
         .build();
   }
 
-  /**
-   * Sets the entry's namespace from its resource name. Used for entries that count repeated calls,
-   * whose requests are no longer available.
-   */
+  /** Sets the namespace from the resource name, for repeat counts, whose requests are gone. */
   AuditEntry withNamespace(AuditEntry entry) {
     String[] parts = entry.getResource().split("/", 2);
     if (parts.length == 1
@@ -154,10 +144,7 @@ record CallEntries(Function<String, Optional<String>> namespaceOfRun) {
         + (names.size() > NAMES_MAX ? ",+" + (names.size() - NAMES_MAX) : "");
   }
 
-  /**
-   * The entry's namespace, or empty if uncertain: a wrong guess would show the entry to another
-   * namespace's admins.
-   */
+  /** Empty if uncertain: a wrong guess would show the entry to another namespace's admins. */
   private Optional<String> namespace(
       Resource resource, @Nullable Message request, Map<String, String> details) {
     List<String> names = resource.names();

@@ -37,10 +37,7 @@ import java.util.stream.Stream;
 final class CodeSummary {
   private static final int TASKS_MAX = 10;
 
-  /**
-   * The most SQL characters that are parsed for an audit entry, because parsing may run on a
-   * network event loop.
-   */
+  /** Bounds parsing, which may run on a network event loop. */
   private static final int SQL_CHARS_MAX = 16 * 1024;
 
   private static final Pattern PROGRAM = Pattern.compile("[\\w./+-]{1,100}");

@@ -32,10 +32,7 @@ final class Details {
   private static final Pattern DATABASE_URL = Pattern.compile("(?<!http|https|s3)://");
   private static final Pattern TOKEN = Pattern.compile("sb[t1]_[\\w-]{24}");
 
-  /**
-   * For requests with at most this many fields, the audit entry also records fields that are false
-   * or 0, because 0 can be meaningful, as in "no limit".
-   */
+  /** Requests this small also record false and 0, which can be meaningful, as in "no limit". */
   private static final int SMALL_REQUEST_FIELDS = 3;
 
   private static final Set<String> REQUEST_TEXT =
@@ -58,9 +55,6 @@ final class Details {
   private final UnaryOperator<String> withoutToken;
   private int chars;
 
-  /**
-   * @param withoutToken replaces a token by an id
-   */
   Details(UnaryOperator<String> withoutToken) {
     this.withoutToken = withoutToken;
   }

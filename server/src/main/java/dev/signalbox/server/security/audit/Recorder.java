@@ -79,10 +79,7 @@ final class Recorder implements CallObserver {
         && !call.caller().grants().isEmpty();
   }
 
-  /**
-   * Audits a read call. Failed and cancelled reads are recorded too, because they may already have
-   * sent data.
-   */
+  /** Failed and cancelled reads are recorded too, because they may already have sent data. */
   private void read(Dispatcher.Call call) {
     boolean ok = call.outcome() == Status.Code.OK || call.outcome() == Status.Code.CANCELLED;
     AuditEntry entry =
@@ -119,8 +116,7 @@ final class Recorder implements CallObserver {
           && CallEntries.field(request, "offset").isEmpty()
           && CallEntries.field(request, "data").isPresent();
     }
-    // A public call is audited only if it is a login. Other calls are audited only if the caller
-    // was identified: one that was rejected before that, as during startup, had no effect.
+    // A call that was rejected before its caller was identified, as during startup, had no effect.
     return call.kind() == CallKind.PUBLIC
         ? CallEntries.login(call.response()).isPresent()
         : !call.caller().equals(Caller.NOBODY);
@@ -160,18 +156,14 @@ final class Recorder implements CallObserver {
     if (writer.hasRoom(bytes)) {
       writer.offer(() -> describe(entries, call, base), bytes);
     } else {
-      // The audit queue has no room for the whole request and response, so the smaller audit
-      // entries are built now. This thread must not block, so runs' namespaces are not looked up on
-      // disk.
+      // There is no room for the request and response, so the smaller entries are built now. This
+      // thread must not block, so runs' namespaces are not looked up on disk.
       List<AuditEntry> described = describe(new CallEntries(_ -> Optional.empty()), call, base);
       described.forEach(entry -> writer.offer(() -> List.of(entry), entry.getSerializedSize()));
     }
   }
 
-  /**
-   * Builds a call's audit entries. Repeated denials of batch items are only counted, as repeated
-   * denials of whole calls are.
-   */
+  /** Repeated denials of batch items are only counted, like those of whole calls. */
   private List<AuditEntry> describe(CallEntries source, Dispatcher.Call call, AuditEntry base) {
     List<AuditEntry> all = source.of(call, base);
     return base.getOutcome().equals(CallEntries.DENIED)
@@ -182,10 +174,7 @@ final class Recorder implements CallObserver {
             .toList();
   }
 
-  /**
-   * Starts an audit entry with the call's time, caller and addresses. This cannot be deferred,
-   * because it reads request headers, which are gone once an HTTP call has ended.
-   */
+  /** Cannot be deferred: it reads request headers, which are gone once an HTTP call has ended. */
   private AuditEntry.Builder base(Dispatcher.Call call) {
     InetAddress peer = call.arrival().connection().remote().getAddress();
     InetAddress client = addresses.of(call.arrival());
@@ -200,10 +189,7 @@ final class Recorder implements CallObserver {
         .setCount(1);
   }
 
-  /**
-   * The operation's name for an audit entry, without our package prefix. It is truncated, because a
-   * client can send any method name to a proxied service.
-   */
+  /** Strips our package prefix. Truncates, because a proxied method can have any name. */
   static String operation(String name) {
     for (String prefix : List.of(OWN_PACKAGE, MEMBERS_PACKAGE)) {
       if (name.startsWith(prefix)) {

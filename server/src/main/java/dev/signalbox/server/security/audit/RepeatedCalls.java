@@ -25,10 +25,7 @@ final class RepeatedCalls {
   private final boolean mergesExcess;
   private long windowNs;
 
-  /**
-   * @param mergesExcess whether, once too many distinct calls are tracked, further calls are only
-   *     counted instead of recorded individually
-   */
+  /** With {@code mergesExcess}, calls beyond the limit of distinct kinds are only counted. */
   RepeatedCalls(long nowNs, boolean mergesExcess) {
     this.mergesExcess = mergesExcess;
     windowNs = nowNs;
@@ -77,11 +74,7 @@ final class RepeatedCalls {
         call.getErrorCode());
   }
 
-  /**
-   * Returns and resets the repeat counts once the time window has ended.
-   *
-   * @param early whether to do so even before it has ended
-   */
+  /** Returns and resets the counts once the window has ended, or at once if {@code early}. */
   synchronized List<AuditEntry> take(long nowNs, boolean early) {
     boolean over = nowNs - windowNs >= WINDOW_NS;
     if (!over && !early) {

@@ -26,8 +26,7 @@ public record RunEntries(AuditLog log) implements ExecutionObserver {
       return decision;
     }
     String job = submission.spec().name();
-    // Builds the audit entry now, to keep that work out of the callback below, which runs on the
-    // thread that applies the Raft log.
+    // Built now, because the callback below runs on the thread that applies the Raft log.
     AuditEntry.Builder entry =
         entry("Run/Execute", caller, FullName.namespace(job))
             .putAllDetails(CodeSummary.of(submission));

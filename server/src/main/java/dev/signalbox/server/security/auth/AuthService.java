@@ -62,8 +62,7 @@ public record AuthService(AuthStore store, ClusterAdmin admin, NodeSecurity node
         throw AuthErrors.conflict(
             "the cluster already has another CA; use: signalbox auth ca replace");
       }
-      // Adopts the given CA certificate only if it expires later than the stored one. A setup
-      // script that reruns "auth init" with an old file must not undo a renewal.
+      // A setup script that reruns "auth init" with an old file must not undo a renewal.
       if (expiry(fresh).isAfter(expiry(stored))) {
         var _ = new CaService(store, admin, node).renew(fresh.certificate());
       }
@@ -93,8 +92,7 @@ public record AuthService(AuthStore store, ClusterAdmin admin, NodeSecurity node
       var policies = new PolicyService(store);
       policies.admitNamespacesInUse();
       store.update(Authority.KIND, "", found -> found.map(Authority::enforce));
-      // Called again, so that namespaces first used between the call above and enforcement also get
-      // a policy.
+      // Again, for namespaces first used between the call above and enforcement.
       policies.admitNamespacesInUse();
     }
     node.follow(store.now());

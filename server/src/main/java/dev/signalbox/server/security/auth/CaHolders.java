@@ -23,10 +23,7 @@ public record CaHolders(AuthStore store) {
     }
   }
 
-  /**
-   * Records that a token, server, worker or bootstrap directory uses the new CA. Does nothing
-   * unless a former CA is still trusted. Blocks.
-   */
+  /** Records that a holder uses the new CA, if a former one is still trusted. Blocks. */
   void record(IssuedBy issued) {
     AuthState state = store.now();
     if (state.get(IssuedBy.KIND, issued.key()).filter(issued::equals).isEmpty()

@@ -97,8 +97,7 @@ record CaService(AuthStore store, ClusterAdmin admin, NodeSecurity node) {
                   status.getPendingNodesCount(),
                   status.getPendingBootstrapsCount()));
     }
-    // Revokes the tokens issued under former CAs. Retiring a CA is not enough, because a holder
-    // could replace the CA id in the token's text with the new one.
+    // Retiring the CA is not enough: a holder could put the new CA's id into the token's text.
     tokens.forEach(new Tokens(store)::revoke);
     return ca.retired();
   }

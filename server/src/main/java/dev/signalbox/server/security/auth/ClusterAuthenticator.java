@@ -36,17 +36,11 @@ public final class ClusterAuthenticator implements Authenticator {
   private final TokenCodec runTokens;
   private final SqlFlowJobIds jobIds;
 
-  // The shared key that authenticates servers. Created lazily, so that a single server never
-  // initializes the cryptography for it.
+  // Lazy, so that a single server never initializes the cryptography for the shared keys.
   private final Supplier<MemberKey> ofServers;
   private final Supplier<MemberKey> ofWorkers;
 
-  /**
-   * Creates the authenticator.
-   *
-   * @param denied gets the operation of each call with a wrong shared key, until the cluster is
-   *     secured
-   */
+  /** Until the cluster is secured, {@code denied} gets each operation with a wrong shared key. */
   public ClusterAuthenticator(
       NodeCheck nodes, Rules rules, byte[] clusterKey, Consumer<String> denied) {
     byte[] key = clusterKey.clone();

@@ -35,12 +35,7 @@ public final class JoinCalls {
   private final byte[] clusterKey;
   private final Consumer<NodeIdentity> admitted;
 
-  /**
-   * Creates the handlers.
-   *
-   * @param admitted called for each new server before it starts replicating, to store the secret
-   *     encryption keys for it in the replicated state
-   */
+  /** {@code admitted} shares the keys for secrets with each new server, before it replicates. */
   public JoinCalls(
       Cluster cluster,
       AuthStore store,

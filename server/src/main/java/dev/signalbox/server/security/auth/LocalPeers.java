@@ -34,12 +34,7 @@ final class LocalPeers {
 
   private LocalPeers() {}
 
-  /**
-   * Checks a connection, once.
-   *
-   * @return false if that needs a thread that may block
-   * @throws ServiceException if the connection is another user's
-   */
+  /** Throws for another user's connection. Returns false if the check would have to block. */
   static boolean admit(PeerConnection connection, boolean mayBlock) {
     Optional<Checked> known = connection.known(Checked.class);
     if (known.isEmpty() && !mayBlock) {
@@ -86,10 +81,7 @@ final class LocalPeers {
         .findFirst();
   }
 
-  /**
-   * Parses an address from /proc/net/tcp, which prints it as hexadecimal 32-bit words in the
-   * machine's byte order.
-   */
+  /** /proc/net/tcp prints an address as hexadecimal 32-bit words in the machine's byte order. */
   private static InetSocketAddress address(String column) {
     int colon = column.indexOf(':');
     ByteBuffer bytes = ByteBuffer.allocate(colon / 2).order(ByteOrder.nativeOrder());

@@ -30,10 +30,7 @@ public record NodeCheck(AuthStore store, NodeSecurity node, Supplier<Optional<St
   /** A certificate that was valid when its connection was first used. */
   private record Verified(NodeName name, String publicKey) {}
 
-  /**
-   * Identifies a server or worker by its connection's certificate. Returns empty if it is not in
-   * this server's state, and {@code mayBlock} forbids catching up with the leader to check again.
-   */
+  /** Empty if the peer is unknown here, and {@code mayBlock} forbids catching up first. */
   Optional<Caller> identify(PeerConnection connection, boolean mayBlock) {
     Verified peer =
         connection.known(Verified.class).orElseGet(() -> connection.remember(verify(connection)));

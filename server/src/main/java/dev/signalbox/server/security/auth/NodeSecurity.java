@@ -37,11 +37,7 @@ public final class NodeSecurity {
   private static final Logger LOG = LoggerFactory.getLogger(NodeSecurity.class);
   public static final String OWNER_ID = Caller.OWNER_TOKEN_ID;
 
-  /**
-   * A server's credentials once the cluster has a CA.
-   *
-   * @param owner the token in its data directory
-   */
+  /** A server's credentials once the cluster has a CA, with its data directory's owner token. */
   record Certified(
       CertificateAuthority ca, CertifiedKey identity, Credential owner, Set<String> trustedIds) {}
 
@@ -124,10 +120,7 @@ public final class NodeSecurity {
     }
   }
 
-  /**
-   * Whether the CA in the replicated state should replace the one on disk. Replaying the Raft log
-   * passes through old and expired CAs, which must be ignored.
-   */
+  /** Ignores the old and expired CAs that a replay of the Raft log passes through. */
   private boolean isNewer(Authority authority, Instant now) {
     return certified
         .map(
@@ -153,8 +146,7 @@ public final class NodeSecurity {
     try {
       files.saveServerIdentity(identity);
     } catch (IOException e) {
-      // Uses the new certificate even though it was not saved, so that a full disk cannot prevent a
-      // renewal.
+      // A full disk must not prevent a renewal.
       LOG.warn("event=certificate-not-saved reason=\"{}\"", e.getMessage());
     }
     LOG.info(
@@ -211,9 +203,7 @@ public final class NodeSecurity {
     return tls;
   }
 
-  /**
-   * Whether the data directory requires credentials. The replicated state may be slightly ahead.
-   */
+  /** Whether the data directory requires credentials. The replicated state may be ahead. */
   public boolean enforced() {
     return enforced;
   }

@@ -26,11 +26,7 @@ import org.slf4j.LoggerFactory;
 record TokenCheck(AuthStore store, NodeSecurity node) {
   private static final Logger LOG = LoggerFactory.getLogger(TokenCheck.class);
 
-  /**
-   * Verifies a token.
-   *
-   * @return empty if this server must first catch up with the leader, but {@code mayBlock} is false
-   */
+  /** Empty if this server must first catch up with the leader, but {@code mayBlock} is false. */
   Optional<Caller> identify(String text, PeerConnection connection, boolean mayBlock) {
     Credential given =
         Credential.parse(text)
@@ -54,10 +50,7 @@ record TokenCheck(AuthStore store, NodeSecurity node) {
     return token.map(this::holder);
   }
 
-  /**
-   * Whether the CA id in a token is trusted by this cluster. Also checks the replicated state,
-   * which gets a new CA shortly before this server's disk does.
-   */
+  /** Also checks the replicated state, which gets a new CA shortly before this server's disk. */
   private boolean isTrusted(String ca) {
     return node.certified().map(own -> own.trustedIds().contains(ca)).orElse(true)
         || store.now().authority().map(Tokens::clusterOf).filter(ca::equals).isPresent();

@@ -29,9 +29,7 @@ public record TokenService(Tokens tokens) {
   private static final Duration JOIN_LIFETIME = Duration.ofHours(1);
   private static final Duration LIFETIME_MAX = Duration.ofDays(3_650);
 
-  /**
-   * Token names exclude "@" and ":", so that they cannot impersonate a user or a server's owner.
-   */
+  /** Excludes "@" and ":", so that a token cannot impersonate a user or a server's owner. */
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{0,64}");
 
   public void register(OperationTable table) {
@@ -58,10 +56,7 @@ public record TokenService(Tokens tokens) {
                     .build());
   }
 
-  /**
-   * Confirms a login by returning the caller's identity; the dispatcher has already verified the
-   * token. Rejects anonymous callers, who get this far while authentication is not enforced.
-   */
+  /** The dispatcher has verified the token. Anonymous callers get here until auth is enforced. */
   private TokenInfo login(Caller caller) {
     if (caller.kind() != Caller.Kind.USER) {
       var _ = tokens.store().authority();

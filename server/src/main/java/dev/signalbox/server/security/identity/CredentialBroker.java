@@ -85,15 +85,10 @@ public final class CredentialBroker {
     this.audit = audit;
   }
 
-  /**
-   * Returns an attempt's credentials. Blocks.
-   *
-   * @param isCaller tests whether a worker is the caller
-   */
+  /** Returns an attempt's credentials, if its worker is the caller. Blocks. */
   public Credentials.Result read(
       AttemptKey key, boolean withSecrets, Predicate<WorkerId> isCaller) {
-    // Catches up with the leader first. With stale state, this server could issue credentials to an
-    // attempt that has ended, or sign them with a revoked key.
+    // Stale state could yield credentials for an ended attempt, or signed with a revoked key.
     if (!replica.barrier().await()) {
       return new Credentials.Unavailable(
           "its credentials need a leader, which its server cannot reach");
@@ -212,10 +207,7 @@ public final class CredentialBroker {
     return rules.dataSources().open(rules.secrets().open(subject.secrets()).with(values));
   }
 
-  /**
-   * Reads an attempt's secrets from an external store. Each path is read only once, so that its
-   * fields, such as a user and a password, come from the same version of the secret.
-   */
+  /** Reads each path once, so that its fields come from the same version of the secret. */
   private Map<String, String> read(
       Subject subject, SecretStore store, Map<String, SecretLocation> secrets) {
     SigningKeys.Token token = issue(subject, store.audience());

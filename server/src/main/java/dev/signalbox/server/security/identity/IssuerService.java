@@ -22,7 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The API calls for the issuer of identity tokens, and the automatic rotation of its keys. */
-public final class IssuerService {
+public record IssuerService(AuthStore store, SecretSeal seal) {
   private static final Logger LOG = LoggerFactory.getLogger(IssuerService.class);
   private static final long LIFETIME_MS = 15 * 60_000L;
   private static final long LIFETIME_MS_MIN = 10_000;
@@ -31,13 +31,7 @@ public final class IssuerService {
   private static final String CLAIMS =
       "iss sub aud iat nbf exp jti namespace run_kind run task attempt job job_version parent_job repository ref commit";
 
-  private final AuthStore store;
-  private final SecretSeal seal;
-
-  public IssuerService(AuthStore store, SecretSeal seal) {
-    this.store = store;
-    this.seal = seal;
-  }
+  
 
   public void register(OperationTable table) {
     table.blocking(IdentityServiceGrpc.getSetIssuerMethod(), (_, request) -> set(request));

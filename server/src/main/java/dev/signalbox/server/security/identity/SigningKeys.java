@@ -19,9 +19,7 @@ import java.util.Date;
 import java.util.Optional;
 import java.util.UUID;
 
-/**
- * Creates the issuer's keys, and signs with them. RS256 is the algorithm that all clouds accept.
- */
+/** Creates the issuer's keys, and signs with RS256, which all clouds accept. */
 final class SigningKeys {
   private static final int KEY_BITS = 2_048;
   private static final int ID_CHARS = 16;
@@ -73,10 +71,7 @@ final class SigningKeys {
     }
   }
 
-  /**
-   * Signs an identity token (JWT) for a task. Returns empty while this server cannot decrypt the
-   * signing key.
-   */
+  /** Signs a task's JWT. Empty while this server cannot decrypt the signing key. */
   Optional<Token> sign(IdentityIssuer issuer, TaskClaims task, String audience, Instant now) {
     IdentityIssuer.Key key = issuer.keys().current();
     Optional<String> secret = seal.open(key.sealedPrivateKey());
@@ -96,8 +91,7 @@ final class SigningKeys {
             .notBeforeTime(issued)
             .expirationTime(Date.from(expires));
     task.claims().forEach(claims::claim);
-    // Builds the JWT header from fixed text, so that all tokens start with the same prefix. Workers
-    // rely on it to mask tokens in task output.
+    // A fixed header gives all tokens the same prefix, by which workers mask them in task output.
     String header = Identity.HEADER_START + key.id().substring(ID_START.length()) + "\"}";
     try {
       SignedJWT token = new SignedJWT(JWSHeader.parse(Base64URL.encode(header)), claims.build());

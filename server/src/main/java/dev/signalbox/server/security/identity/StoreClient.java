@@ -52,11 +52,7 @@ public interface StoreClient {
     default void close() {}
   }
 
-  /**
-   * Logs in with an identity token.
-   *
-   * @param name describes the attempt, for the store's own audit log
-   */
+  /** Logs in with an identity token. The name identifies the attempt in the store's audit log. */
   Session login(String role, String token, String name) throws StoreException;
 
   /** The value at a location, given the whole secret at its path. */

@@ -139,10 +139,7 @@ public final class RateLimiter implements Throttle, CallObserver {
         : Optional.of(new Buckets.Key(budget, network(call), rate));
   }
 
-  /**
-   * The client's address as a rate limit key. IPv6 addresses are reduced to their /64 prefix,
-   * because one host can use any address in it.
-   */
+  /** Reduces an IPv6 address to its /64 prefix, because one host can use any address in it. */
   private String network(Dispatcher.Call call) {
     InetAddress address = addresses.of(call.arrival());
     return address instanceof Inet6Address
@@ -164,10 +161,7 @@ public final class RateLimiter implements Throttle, CallObserver {
         : Optional.of(new Buckets.Key(budget, owner(call, now), rate));
   }
 
-  /**
-   * Identifies whose bucket to charge. API tokens use their id, because names are not unique and
-   * one team must not use up another's limit.
-   */
+  /** API tokens are charged by id: names are not unique, and teams must not share a limit. */
   private String owner(Dispatcher.Call call, AuthState now) {
     Caller caller = call.caller();
     if (caller.kind() == Caller.Kind.ANONYMOUS) {
@@ -187,9 +181,8 @@ public final class RateLimiter implements Throttle, CallObserver {
         || caller.tokenId().equals(NodeSecurity.OWNER_ID)) {
       return true;
     }
-    // Cluster admins are not rate limited when they manage limits or revoke tokens, so that they
-    // can undo a bad limit or stop abuse. GetServerInfo is exempt too, because the CLI calls it
-    // before those.
+    // Cluster admins must be able to undo a bad limit or stop abuse. The CLI calls GetServerInfo
+    // before either.
     String name = call.operation().name();
     return (name.startsWith("signalbox.v1.RateLimits/")
             || name.equals("signalbox.v1.Signalbox/GetServerInfo")

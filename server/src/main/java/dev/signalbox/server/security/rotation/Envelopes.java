@@ -20,9 +20,7 @@ import java.text.ParseException;
 final class Envelopes {
   private Envelopes() {}
 
-  /**
-   * @param publicKey the receiving server's public key, in Base64
-   */
+  /** The receiving server's public key is in Base64. */
   static String seal(byte[] keys, String publicKey) {
     try {
       var envelope =

@@ -120,17 +120,13 @@ public final class KeyRotation {
     }
   }
 
-  /**
-   * Finishes key distribution and re-encryption that a crash or concurrent change left undone.
-   * Blocks.
-   */
+  /** Finishes key sharing and re-encryption after a crash or a concurrent change. Blocks. */
   public void round() {
     Optional<SecretKeyRing> ring = keys.ring();
     if (ring.isEmpty() || keys.open(ring.get()).isEmpty() || group.leader().isEmpty()) {
       return;
     }
-    // Followers also distribute the encryption keys to servers that lack them, because the leader
-    // may be one of those.
+    // Followers share the keys too, because the leader may lack them.
     servers().toList().forEach(this::share);
     SharedValues values = store.replica().values();
     List<Object> seen = List.of(values, ring.get());
@@ -141,10 +137,7 @@ public final class KeyRotation {
     }
   }
 
-  /**
-   * Re-encrypts secrets that use an old key, and returns whether there were any. Skips secrets that
-   * change concurrently.
-   */
+  /** Returns whether any secret used an old key. Skips those that change concurrently. */
   private boolean reencrypt(SharedValues values, int generation) {
     List<SharedValue> due =
         values.all().stream().filter(value -> Reencryption.isDue(value, generation)).toList();

@@ -45,10 +45,7 @@ public final class SecretKeys implements SecretSeal.Keys {
     this.files = new TlsDirectory(dataDir);
   }
 
-  /**
-   * Sets the replicated state from which the keys are read. Must be called before the Raft log is
-   * replayed.
-   */
+  /** Must be called before the Raft log is replayed. */
   public void follow(Supplier<AuthState> replicated) {
     state = replicated;
   }

@@ -25,10 +25,7 @@ public record AlertService(ReplicatedState replica, Receivers receivers) {
   private static final String UNKNOWN =
       ", but the leader has no such channel; configure the same alerts on all servers";
 
-  /**
-   * Shown instead of a delivery error to callers who may not view all namespaces, because the alert
-   * receiver's response may quote an alert from any namespace.
-   */
+  /** Replaces a delivery error, because the receiver may quote an alert of any namespace. */
   private static final String FAILED = "delivery failed; a viewer of all namespaces can see why";
 
   public void register(OperationTable table) {

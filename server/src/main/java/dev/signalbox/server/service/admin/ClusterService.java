@@ -26,10 +26,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
 
-/**
- * The API calls for cluster status and maintenance. Each may block, and returns the resulting
- * status.
- */
+/** The API calls for cluster status and maintenance. Each may block. */
 public record ClusterService(
     ReplicatedState replica,
     Proposals proposals,

@@ -66,9 +66,7 @@ public record DataSourceService(
   DataSource set(Caller caller, SetDataSourceRequest request) {
     String name = editable(caller, request.getName());
     if (configured.isKnown(FullName.name(name))) {
-      // A namespace's data source must not have the name of a server-wide one. Otherwise the same
-      // name would silently select the server-wide database wherever the namespace's own is
-      // missing.
+      // The name would silently select the server's database wherever the namespace's is missing.
       throw invalid(
           "all namespaces share the data source "
               + Quoting.quote(FullName.name(name))

@@ -1,5 +1,6 @@
 package dev.signalbox.server.service.admin;
 
+import java.util.Optional;
 import dev.signalbox.api.v1.DeleteQueueRequest;
 import dev.signalbox.api.v1.GetNamespaceUsageRequest;
 import dev.signalbox.api.v1.LimitServiceGrpc;
@@ -113,11 +114,7 @@ public record LimitService(ReplicatedState replica, Proposals proposals) {
   public Namespace setNamespace(Caller caller, SetNamespaceRequest request) {
     String name = request.getName();
     int weight = request.getWeight();
-    SpecCheck.name("namespace", name)
-        .ifPresent(
-            problem -> {
-              throw ApiErrors.badRequest(problem.toString());
-            });
+    checkNamespace(name);
     if (weight < 1 || weight > NamespaceLoad.WEIGHT_MAX) {
       throw ApiErrors.badRequest(
           "weight " + weight + " must be from 1 to " + NamespaceLoad.WEIGHT_MAX);
@@ -173,11 +170,7 @@ public record LimitService(ReplicatedState replica, Proposals proposals) {
 
   private NamespaceUsage getUsage(Caller caller, GetNamespaceUsageRequest request) {
     String name = request.getNamespace();
-    SpecCheck.name("namespace", name)
-        .ifPresent(
-            problem -> {
-              throw ApiErrors.badRequest(problem.toString());
-            });
+    checkNamespace(name);
     caller.require(Role.VIEWER, name);
     int holdersMax = request.getHoldersMax() == 0 ? HOLDERS_DEFAULT : request.getHoldersMax();
     if (holdersMax < 1 || holdersMax > ListQueries.PAGE_MAX) {
@@ -233,6 +226,13 @@ public record LimitService(ReplicatedState replica, Proposals proposals) {
     }
   }
 
+  private static void checkNamespace(String name) {
+    Optional<SpecCheck.Problem> problem = SpecCheck.name("namespace", name);
+    if (problem.isPresent()) {
+      throw ApiErrors.badRequest(problem.get().toString());
+    }
+  }
+
   private static String editable(Caller caller, String given) {
     String name = FullName.in(FullName.DEFAULT, given);
     SpecCheck.fullName("queue", name)
@@ -241,8 +241,7 @@ public record LimitService(ReplicatedState replica, Proposals proposals) {
               throw rejected(problem.toString());
             });
     if (name.equals(JobSpec.QUEUE_DEFAULT)) {
-      // All namespaces share the default queue, so changing it needs the editor role in all of
-      // them.
+      // All namespaces share the default queue.
       caller.require(Role.EDITOR, Grants.EVERY);
     }
     Roles.require(caller, Role.EDITOR, name);

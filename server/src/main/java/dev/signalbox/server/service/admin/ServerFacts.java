@@ -4,15 +4,7 @@ import java.util.List;
 
 /**
  * The information that a server reports about itself.
- *
- * @param version the program's version
- * @param node the server's name
- * @param cluster the cluster's id
- * @param startMs the start time in epoch milliseconds
- * @param liveRuns the number of queued and running runs
- * @param finishedRuns the number of runs in the history
- * @param appliedIndex the last applied log entry
- * @param leader whether this server is the leader
+ * @param startMs in epoch milliseconds
  * @param dataDir an absolute path
  * @param httpAddress host:port of the HTTP API; empty if there is none
  */

@@ -32,10 +32,7 @@ import java.util.stream.Stream;
 final class UpgradeSteps {
   private static final int SUBJECTS_MAX = 100;
 
-  /**
-   * A server's heap counts as equal to the largest if it is at least this fraction of it, because
-   * garbage collectors report slightly different sizes for the same -Xmx.
-   */
+  /** Garbage collectors report slightly different heap sizes for the same -Xmx. */
   private static final double EQUAL_HEAP_RATIO = 0.85;
 
   private final ClusterInfo cluster;
@@ -265,7 +262,6 @@ final class UpgradeSteps {
         .map(Backfill::id);
   }
 
-  /** Adds the step to the checklist, unless {@code subjects} is empty. */
   private void addFor(
       Stream<String> subjects, UpgradeStep.Kind kind, String name, String summary, String advice) {
     List<String> all = subjects.toList();

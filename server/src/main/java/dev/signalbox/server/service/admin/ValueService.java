@@ -45,9 +45,6 @@ public final class ValueService {
   private final Kind kind;
   private final BinaryOperator<String> storedForm;
 
-  /**
-   * @param storedForm converts a name and value to the stored form, which is encrypted for a secret
-   */
   private ValueService(
       ReplicatedState replica, Proposals proposals, Kind kind, BinaryOperator<String> storedForm) {
     this.replica = replica;

@@ -36,10 +36,7 @@ final class FollowerAppends {
     return IOUtils.getFromFuture(appendAndUnlock(request), () -> "an append");
   }
 
-  /**
-   * Starts appending the leader's entries without blocking. Returns empty, and does nothing, if
-   * another thread is appending.
-   */
+  /** Never blocks. Returns empty, and does nothing, if another thread is appending. */
   Optional<CompletableFuture<AppendEntriesReplyProto>> tryAppend(AppendEntriesRequestProto request)
       throws IOException {
     return lock.tryLock() ? Optional.of(appendAndUnlock(request)) : Optional.empty();

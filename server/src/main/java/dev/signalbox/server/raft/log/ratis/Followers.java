@@ -28,10 +28,7 @@ final class Followers {
   static final Executor AFTER_NOTICE_DELAY =
       CompletableFuture.delayedExecutor(10, TimeUnit.MILLISECONDS, Runnable::run);
 
-  /**
-   * How long after sending a snapshot chunk the leader retains the log entries after that snapshot,
-   * so that the follower can catch up.
-   */
+  /** How long after a snapshot chunk the leader retains later entries for the follower. */
   private static final long CATCH_UP_NS = TimeUnit.SECONDS.toNanos(30);
 
   private record Transfer(long snapshotIndex, long lastChunkNs) {}

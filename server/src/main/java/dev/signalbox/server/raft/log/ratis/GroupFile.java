@@ -22,17 +22,11 @@ final class GroupFile {
   private static final String COPY = "group.conf";
 
   private final Path ratisDir;
-  private final Path ownDir;
   private final Path file;
   private final Path copy;
 
-  /**
-   * @param ratisDir the directory of Ratis's file
-   * @param ownDir the directory of the copy
-   */
   GroupFile(Path ratisDir, Path ownDir) {
     this.ratisDir = ratisDir;
-    this.ownDir = ownDir;
     this.file = ratisDir.resolve(FILE);
     this.copy = ownDir.resolve(COPY);
   }
@@ -46,10 +40,9 @@ final class GroupFile {
       saveCopy(Files.readAllBytes(file));
     } else if (Files.exists(copy) && isWhole(copy)) {
       LOG.warn("event=group_file_mended file={}", file);
-      Disk.replace(ratisDir.resolve(FILE), Files.readAllBytes(copy));
+      Disk.replace(file, Files.readAllBytes(copy));
     } else if (logBegins()) {
-      // The truncated membership file can be deleted: the log has never been purged, so Ratis can
-      // rebuild the membership from its entries.
+      // The log has never been purged, so Ratis can rebuild the membership from its entries.
       Files.delete(file);
     } else {
       throw new LogDamagedException(
@@ -89,7 +82,7 @@ final class GroupFile {
 
   private void saveCopy(byte[] bytes) throws IOException {
     if (!Files.exists(copy) || !Arrays.equals(Files.readAllBytes(copy), bytes)) {
-      Disk.replace(ownDir.resolve(COPY), bytes);
+      Disk.replace(copy, bytes);
     }
   }
 

@@ -21,10 +21,7 @@ final class Manifest {
   private static final String FIRST_LINE = "signalbox-snapshot 1";
   private static final int CHUNK_BYTES = 1 << 18;
 
-  /**
-   * Appears in place of a checksum in the manifests of older snapshots, for linked run history
-   * files, which have their own checksums.
-   */
+  /** In older manifests, marks linked run history files, which have their own checksums. */
   private static final String NO_CHECKSUM = "-";
 
   private Manifest() {}
@@ -48,12 +45,7 @@ final class Manifest {
     Disk.sync(dir);
   }
 
-  /**
-   * Checks the directory against its manifest.
-   *
-   * @return the files of the snapshot, this one included
-   * @throws IOException saying what is wrong
-   */
+  /** Checks the directory against its manifest, and returns its files, including the manifest. */
   static List<Path> verify(Path dir) throws IOException {
     Path file = dir.resolve(FILE);
     String text = Files.readString(file);

@@ -1,5 +1,6 @@
 package dev.signalbox.server.raft.log.ratis;
 
+import org.apache.ratis.thirdparty.com.google.protobuf.CodedOutputStream;
 import dev.signalbox.server.raft.log.MemberCalls;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -49,9 +50,7 @@ public final class MemberRpc implements RpcType {
   private static final String FOLLOWERS = "signalbox.followers";
   private static final String RELOCATIONS = "signalbox.relocations";
 
-  /**
-   * The pause after a snapshot chunk fails to send. Without it, Ratis would retry in a busy loop.
-   */
+  /** Without this pause, Ratis would retry a failed snapshot chunk in a busy loop. */
   private static final long SNAPSHOT_RETRY_MS = 250;
 
   private enum Kind {
@@ -172,7 +171,6 @@ public final class MemberRpc implements RpcType {
     }
   }
 
-  /** Sends Raft requests to other members. */
   private record Rpc(
       RpcType type,
       MemberCalls calls,
@@ -193,8 +191,7 @@ public final class MemberRpc implements RpcType {
 
     @Override
     public InetSocketAddress getInetSocketAddress() {
-      // Ratis only displays this address. This transport has no socket of its own, so it returns a
-      // placeholder.
+      // A placeholder, which Ratis only displays.
       return InetSocketAddress.createUnresolved("localhost", 0);
     }
 
@@ -305,7 +302,7 @@ public final class MemberRpc implements RpcType {
       byte[] bytes = new byte[1 + request.getSerializedSize()];
       bytes[0] = (byte) kind.ordinal();
       var out =
-          org.apache.ratis.thirdparty.com.google.protobuf.CodedOutputStream.newInstance(
+          CodedOutputStream.newInstance(
               bytes, 1, bytes.length - 1);
       request.writeTo(out);
       out.checkNoSpaceLeft();

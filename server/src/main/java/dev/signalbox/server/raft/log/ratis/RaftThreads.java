@@ -31,17 +31,12 @@ final class RaftThreads {
         }
       };
 
-  /**
-   * Marks the start of shutdown, so that an expected exception is not reported: Ratis closes its
-   * log while the leader's thread may still be using it.
-   */
+  /** Mutes an expected exception: Ratis closes its log while the leader's thread may use it. */
   void closing() {
     closing = true;
   }
 
-  static ScheduledThreadPoolExecutor daemon(String name) {
-    return new Scheduler(name);
-  }
+
 
   @FunctionalInterface
   interface Action<T> {
@@ -89,8 +84,7 @@ final class RaftThreads {
                 for (int wait = 0; wait < WAITS_MAX && logOpen.getAsBoolean(); wait++) {
                   TimeUnit.MILLISECONDS.sleep(2);
                 }
-                // Ratis asks its writer thread to stop shortly after it marks the log as closed.
-                // Waits for that before interrupting the thread.
+                // Ratis asks its writer to stop shortly after it marks the log as closed.
                 TimeUnit.MILLISECONDS.sleep(25);
                 interruptLogWorker();
               } catch (InterruptedException e) {

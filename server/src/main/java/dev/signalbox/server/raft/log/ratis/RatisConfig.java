@@ -6,32 +6,23 @@ import dev.signalbox.server.raft.log.MemberCalls;
 import java.nio.file.Path;
 import java.util.List;
 
-/**
- * The configuration of one member's log.
- *
- * @param dir a directory that only the log uses
- */
+/** The configuration of one member's log. Nothing else may use its directory. */
 public record RatisConfig(
     Path dir, Membership membership, Snapshots snapshots, DiskGate.Limits disk) {
 
   /**
    * The initial membership. Once a log exists, the members are read only from it.
-   *
-   * @param self the id of this member
    * @param founders the members of a new group, including this one; empty when joining a group
-   * @param calls the transport to other members
    */
   public record Membership(String self, List<Group.Member> founders, MemberCalls calls) {
     public Membership {
       founders = List.copyOf(founders);
     }
 
-    /** The membership of a server that starts a new group, which others may join. */
     public static Membership founder(String self, String address, MemberCalls calls) {
       return new Membership(self, List.of(new Group.Member(self, address)), calls);
     }
 
-    /** The membership of a server that waits for a leader to add it to a group. */
     public static Membership joiner(String self, MemberCalls calls) {
       return new Membership(self, List.of(), calls);
     }
@@ -56,7 +47,6 @@ public record RatisConfig(
     }
   }
 
-  /** The default configuration for a single-member group. */
   public static RatisConfig single(Path dir) {
     return new RatisConfig(
         dir,

@@ -38,9 +38,7 @@ final class RatisGroup implements Group {
   /** Caches the members of an immutable configuration, because nearly every call needs them. */
   private record Converted(RaftConfiguration group, Members members) {}
 
-  /**
-   * @param node supplies the Ratis server, or null while the log is not open
-   */
+  /** The supplier returns null while the log is not open. */
   RatisGroup(String self, Supplier<@Nullable RatisMember> node) {
     this.self = self;
     this.node = node;

@@ -1,5 +1,6 @@
 package dev.signalbox.server.raft.log.ratis;
 
+import dev.signalbox.worker.background.Scheduler;
 import dev.signalbox.core.error.CodedIOException;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.level.FeatureLevel;
@@ -40,10 +41,7 @@ public final class RatisLog implements Log {
   private static final long REOPEN_WAIT_MS_MAX = 5_000;
   private static final long WATCH_MS = 5_000;
 
-  /**
-   * How many times in a row reopening the log may fail before the server gives up. These attempts
-   * take about three minutes.
-   */
+  /** The server gives up after this many failures in a row, which take about three minutes. */
   private static final int REOPENINGS_MAX = 50;
 
   private enum State {
@@ -66,15 +64,15 @@ public final class RatisLog implements Log {
   private final Snapshotter snapshotter;
 
   /** Submits queued entries and reopens a failed Raft server. Its thread starts on first use. */
-  private final ScheduledThreadPoolExecutor care = RaftThreads.daemon("log-care");
+  private final ScheduledThreadPoolExecutor background = new Scheduler("log-care");
 
   private volatile State state = State.OPEN;
   private volatile @Nullable Opening opening;
   private volatile boolean leading;
   private volatile long appliedIndex;
-  private volatile boolean careScheduled;
+  private volatile boolean submitScheduled;
   private long leaderMissingSinceNs = Long.MIN_VALUE;
-  private int reopeningsInVain;
+  private int failedReopenings;
 
   private RatisLog(RatisConfig config, Applier applier, DiskGate gate, DiskFormat format) {
     this.config = config;
@@ -133,17 +131,13 @@ public final class RatisLog implements Log {
             new RatisMember.Wiring(config, applier, next, snapshots, gate),
             new StateMachineBridge.Opened(extent.first(), trigger),
             group.relocations());
-    // Publishes the member before starting it, because it may become leader and append entries
-    // before start() returns.
+    // Published first, because it may lead and append entries before start() returns.
     next.node = node;
     NoJmx.during(node::start);
-    care(() -> watch(next, -1), WATCH_MS);
+    inBackground(() -> watch(next, -1), WATCH_MS);
   }
 
-  /**
-   * Raises the log's on-disk format version, so that releases that do not support this feature
-   * level cannot open it. Returns false if the version is already high enough.
-   */
+  /** Raises the disk format to keep out releases without this level. False if it is unchanged. */
   public boolean requireLevel(FeatureLevel level) throws IOException {
     return format.require(level);
   }
@@ -194,7 +188,7 @@ public final class RatisLog implements Log {
     if (!waiting.enter(proposal)) {
       return rejected(Kind.OVERLOADED, "too many entries wait for space on the disk");
     }
-    scheduleCare();
+    scheduleSubmit();
     return proposal.result();
   }
 
@@ -270,14 +264,12 @@ public final class RatisLog implements Log {
     return failed.minimalCompletionStage();
   }
 
-  // Schedules a task on the single background thread that submits queued entries and reopens the
-  // log after a failure.
 
-  private void care(Runnable task, long delayMs) {
-    synchronized (care) {
-      if (!care.isShutdown()) {
+  private void inBackground(Runnable task, long delayMs) {
+    synchronized (background) {
+      if (!background.isShutdown()) {
         var _ =
-            care.schedule(
+            background.schedule(
                 () -> {
                   try {
                     task.run();
@@ -291,18 +283,18 @@ public final class RatisLog implements Log {
     }
   }
 
-  private void scheduleCare() {
-    synchronized (care) {
-      if (!careScheduled && !care.isShutdown()) {
-        careScheduled = true;
-        care(this::submitWaiting, WAIT_MS);
+  private void scheduleSubmit() {
+    synchronized (background) {
+      if (!submitScheduled && !background.isShutdown()) {
+        submitScheduled = true;
+        inBackground(this::submitWaiting, WAIT_MS);
       }
     }
   }
 
   private void submitWaiting() {
-    synchronized (care) {
-      careScheduled = false;
+    synchronized (background) {
+      submitScheduled = false;
     }
     for (Proposal first; (first = waiting.first()) != null && state == State.OPEN; ) {
       if (!leading && !leaderMissingForLong()) {
@@ -323,7 +315,7 @@ public final class RatisLog implements Log {
       waiting.leave();
     }
     if (waiting.occupied()) {
-      scheduleCare();
+      scheduleSubmit();
     }
   }
 
@@ -349,7 +341,7 @@ public final class RatisLog implements Log {
     }
     Objects.requireNonNull(watched.node).maintain();
     long applied = leading ? -1 : appliedIndex;
-    care(() -> watch(watched, applied), WATCH_MS);
+    inBackground(() -> watch(watched, applied), WATCH_MS);
   }
 
   private void heal(Opening broken, Throwable cause) {
@@ -361,8 +353,8 @@ public final class RatisLog implements Log {
     broken.close();
     leading = false;
     applier.following();
-    reopeningsInVain = broken.hasLed ? 0 : reopeningsInVain + 1;
-    care(() -> reopen(1), Math.min(REOPEN_WAIT_MS_MAX, 100L * reopeningsInVain));
+    failedReopenings = broken.hasLed ? 0 : failedReopenings + 1;
+    inBackground(() -> reopen(1), Math.min(REOPEN_WAIT_MS_MAX, 100L * failedReopenings));
   }
 
   private void reopen(int attempt) {
@@ -370,14 +362,14 @@ public final class RatisLog implements Log {
       return;
     }
     if (!gate.fits(Settings.PREALLOCATED_BYTES)) {
-      care(() -> reopen(attempt), WAIT_MS);
+      inBackground(() -> reopen(attempt), WAIT_MS);
       return;
     }
     try {
       start();
       state = State.OPEN;
       LOG.info("event=log_reopened attempt={} snapshot_index={}", attempt, snapshotIndex());
-      scheduleCare();
+      scheduleSubmit();
     } catch (LogDamagedException damage) {
       fail(damage);
     } catch (IOException | RuntimeException e) {
@@ -385,7 +377,7 @@ public final class RatisLog implements Log {
       if (attempt >= REOPENINGS_MAX) {
         fail(e);
       } else {
-        care(() -> reopen(attempt + 1), Math.min(REOPEN_WAIT_MS_MAX, 100L * attempt));
+        inBackground(() -> reopen(attempt + 1), Math.min(REOPEN_WAIT_MS_MAX, 100L * attempt));
       }
     }
   }
@@ -405,13 +397,12 @@ public final class RatisLog implements Log {
     if (state == State.OPEN && node != null) {
       snapshotter.writeFinal(node);
       if (!group.alone()) {
-        // Stops Raft before waiting for the final snapshot, so that the other voters can elect a
-        // new leader meanwhile.
+        // Stops Raft first, so the others can elect a leader while the snapshot is written.
         node.close();
       }
     }
     state = State.CLOSED;
-    care.shutdownNow();
+    background.shutdownNow();
     snapshotter.close();
     if (node != null) {
       node.close();
@@ -459,14 +450,14 @@ public final class RatisLog implements Log {
 
     @Override
     public void broken(Throwable cause) {
-      RatisLog.this.care(() -> heal(this, cause), 0);
+      RatisLog.this.inBackground(() -> heal(this, cause), 0);
     }
 
     @Override
     public void applierFailed(Throwable cause) {
       // Set this first, so that the Raft server's close does not trigger a reopening.
       state = State.FAILED;
-      RatisLog.this.care(() -> fail(cause), 0);
+      RatisLog.this.inBackground(() -> fail(cause), 0);
     }
   }
 }

@@ -111,8 +111,7 @@ final class RatisMember {
     RaftGroup group = group(config);
     return ServerImplUtils.newRaftServer(
         self,
-        // After an interrupted join, the stored group does not include this server. Ratis rejects
-        // such a group, so an empty one is passed instead.
+        // After an interrupted join, the stored group lacks this server, and Ratis would reject it.
         group.getPeer(self) == null ? RaftGroup.valueOf(GROUP, List.of()) : group,
         RaftStorage.StartupOption.RECOVER,
         id -> bridge,
@@ -148,8 +147,7 @@ final class RatisMember {
     long snapshotTerm = SnapshotStore.lastTerm(snapshotDir(config));
     boolean held = extent.segments() > 0 || snapshotTerm >= 0;
     if (held && !VoteFile.exists(current)) {
-      // Fails startup, because without its raft-meta file Ratis would treat the directory as new
-      // and erase the log.
+      // Without raft-meta, Ratis would treat the directory as new and erase the log.
       throw new LogDamagedException(
           ErrorCode.LOG_DAMAGED,
           ("the log is damaged: %s/raft-meta is missing. Restore the data"
@@ -232,7 +230,6 @@ final class RatisMember {
     }
   }
 
-  /** Transfers leadership to another member. */
   CompletableFuture<RaftClientReply> handOver(RaftPeerId next) throws IOException {
     return server.transferLeadershipAsync(
         new TransferLeadershipRequest(
@@ -261,8 +258,7 @@ final class RatisMember {
             .build();
     CompletableFuture<RaftClientReply> reply;
     try {
-      // Submits directly to Ratis's per-group server (the division), because going through
-      // RaftServer costs two thread switches.
+      // Calls the division directly, because RaftServer would cost two thread switches.
       reply =
           division instanceof RaftClientAsynchronousProtocol direct
               ? direct.submitClientRequestAsync(request)
@@ -281,16 +277,8 @@ final class RatisMember {
       return;
     }
     Throwable cause = failure != null ? failure : reply == null ? null : reply.getException();
-    Kind kind =
-        switch (cause) {
-          case NotLeaderException e -> Kind.NOT_LEADER;
-          case LeaderNotReadyException e -> Kind.NOT_LEADER;
-          case LeaderSteppingDownException e -> Kind.NOT_LEADER;
-          case ResourceUnavailableException e -> Kind.OVERLOADED;
-          case null, default -> Kind.NOT_LEADER;
-        };
-    // There is no exception if Raft accepted the entry just as the log was closing, so that it was
-    // never applied.
+    Kind kind = cause instanceof ResourceUnavailableException ? Kind.OVERLOADED : Kind.NOT_LEADER;
+    // There is no exception if Raft accepted the entry just as the log was closing.
     String why =
         cause == null
             ? "the log was closed before it was applied"
@@ -298,11 +286,7 @@ final class RatisMember {
     proposal.fail(kind, why, cause);
   }
 
-  /**
-   * Deletes log entries that the snapshots cover.
-   *
-   * @param index the last entry to delete
-   */
+  /** Deletes the log entries up to and including the index. A snapshot must cover them. */
   void purge(long index) {
     if (index <= 0 || closed.get()) {
       return;

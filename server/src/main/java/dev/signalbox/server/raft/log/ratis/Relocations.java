@@ -20,9 +20,7 @@ final class Relocations {
     return moves.isEmpty();
   }
 
-  /**
-   * Returns the member's new address, until the stored Raft configuration changes for that member.
-   */
+  /** The member's new address, until the stored Raft configuration changes for that member. */
   String resolve(String member, String stored) {
     Move move = moves.get(member);
     if (move == null) {

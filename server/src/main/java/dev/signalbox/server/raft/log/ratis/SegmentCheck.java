@@ -40,9 +40,7 @@ final class SegmentCheck {
   /** What follows a segment: the next index, and the term of the last entry so far. */
   private record End(long next, long term) {}
 
-  /**
-   * @param end the index of the last entry, -1 if the file is the open one
-   */
+  /** {@code end} is the index of the last entry, or -1 for the open segment. */
   private record Segment(Path file, long start, long end) {
     boolean open() {
       return end < 0;
@@ -57,8 +55,7 @@ final class SegmentCheck {
    */
   static Extent recover(Path dir, Path snapshotDir) throws IOException {
     List<Segment> segments = Files.isDirectory(dir) ? segments(dir) : List.of();
-    // Ratis purges old segments newest first, so an interrupted purge leaves a gap. Deletes the
-    // segments before such a gap, if a snapshot covers them.
+    // Ratis purges old segments newest first, so an interrupted purge leaves a gap.
     for (int i = segments.size() - 1; i > 0; i--) {
       long previous = segments.get(i).start - 1;
       if (segments.get(i - 1).end < previous && SnapshotStore.covers(snapshotDir, previous)) {
@@ -67,8 +64,7 @@ final class SegmentCheck {
       }
     }
     Extent extent = check(dir);
-    // Deletes all segments if the log ends before a snapshot received from the leader, because
-    // Ratis cannot append to such a log.
+    // Ratis cannot append to a log that ends before a snapshot received from the leader.
     if (extent.segments > 0 && SnapshotStore.covers(snapshotDir, extent.last + 1)) {
       delete(dir, segments(dir));
       return check(dir);
@@ -84,10 +80,7 @@ final class SegmentCheck {
     LOG.info("event=purge_completed segments={}", segments.size());
   }
 
-  /**
-   * @param dir the directory of the segments; it may be missing
-   * @throws LogDamagedException if an entry that may have been acknowledged is gone
-   */
+  /** Throws if an entry that may have been acknowledged is gone. The directory may be missing. */
   static Extent check(Path dir) throws IOException {
     if (!Files.isDirectory(dir)) {
       return new Extent(-1, -1, 0, 0);

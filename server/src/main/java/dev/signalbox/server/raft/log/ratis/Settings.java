@@ -16,19 +16,13 @@ final class Settings {
   /** Small segments: a purge can only drop whole ones. */
   private static final long SEGMENT_BYTES_MAX = 16 << 20;
 
-  /**
-   * The size of a snapshot chunk. Each chunk is sent as one message, and Ratis's default of 16 MiB
-   * exceeds the message size limit between servers.
-   */
+  /** Ratis's default of 16 MiB exceeds the message size limit between servers. */
   private static final int SNAPSHOT_CHUNK_BYTES = 1 << 20;
 
   /** The maximum overhead that Ratis and our header add to an entry. */
   private static final int ENVELOPE_BYTES_MAX = 64 << 10;
 
-  /**
-   * The election timeout. A shorter one replaces a dead leader sooner, but may mistake a pause of
-   * the leader's process for a failure.
-   */
+  /** A shorter timeout replaces a dead leader sooner, but may mistake a pause for a failure. */
   private static final TimeDuration ELECTION_MIN = millis(400);
 
   private static final TimeDuration ELECTION_MAX = millis(800);
@@ -37,9 +31,7 @@ final class Settings {
 
   private Settings() {}
 
-  /**
-   * @param alone whether this member is the only voter at start-up
-   */
+  /** {@code alone} means that this member is the only voter at start-up. */
   static RaftProperties of(RatisConfig config, boolean alone) {
     RaftProperties properties = new RaftProperties();
     RaftServerConfigKeys.setStorageDir(properties, List.of(config.dir().toFile()));
@@ -47,11 +39,9 @@ final class Settings {
     limits(properties);
     // We trigger snapshots and purge the log ourselves; see StateMachineBridge.
     RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(properties, false);
-    // Expires Ratis's retry cache quickly. It is not needed, because our state machine detects
-    // retries by request id.
+    // The retry cache is not needed, because our state machine detects retries by request id.
     RaftServerConfigKeys.RetryCache.setExpiryTime(properties, seconds(1));
-    // Stops Ratis from closing the server after a long JVM pause. A paused leader with followers
-    // still steps down.
+    // A long JVM pause must not close the server. A paused leader with followers still steps down.
     RaftServerConfigKeys.setCloseThreshold(properties, NEVER);
     properties.set("raft.rpc.type", MemberRpc.class.getName());
     elections(properties, alone);
@@ -68,8 +58,7 @@ final class Settings {
     }
     // A leader without a quorum steps down, so that clients get an error instead of waiting.
     RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, STEP_DOWN);
-    // Allows a joining member 10 s without a response, because it may be syncing a received
-    // snapshot to disk, or be in a GC pause while loading it.
+    // A joining member may be syncing a received snapshot, or in a GC pause while loading it.
     RaftServerConfigKeys.setStagingTimeout(properties, seconds(10));
     // Allows growing from one member to three in one change, once the new ones have caught up.
     RaftServerConfigKeys.LeaderElection.setMemberMajorityAdd(properties, true);
@@ -80,14 +69,11 @@ final class Settings {
     RaftServerConfigKeys.Log.setPreallocatedSize(properties, bytes(PREALLOCATED_BYTES));
     RaftServerConfigKeys.Log.setSegmentCacheNumMax(properties, 2);
     RaftServerConfigKeys.Log.setSegmentCacheSizeMax(properties, bytes(16 << 20));
-    // Disables Ratis's metadata log entries. They cost an extra entry and fsync per commit, and
-    // only help to restore the commit index sooner after a restart.
+    // Metadata costs an entry and an fsync per commit, only to restore the commit index sooner.
     RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false);
-    // Lets one fsync cover up to 1024 entries, so that all that queued up during the previous fsync
-    // share the next.
+    // All entries that queued up during one fsync share the next.
     RaftServerConfigKeys.Log.setForceSyncNum(properties, 1024);
-    // Disables the "compose" option, with which Ratis acknowledges entries that it has dropped; see
-    // FollowerAppends.
+    // With this option, Ratis acknowledges entries that it has dropped; see FollowerAppends.
     RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false);
     // Never skip corrupt entries. SegmentCheck has already truncated a torn tail.
     RaftServerConfigKeys.Log.setCorruptionPolicy(

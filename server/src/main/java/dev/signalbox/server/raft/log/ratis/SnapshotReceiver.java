@@ -30,10 +30,7 @@ import org.slf4j.LoggerFactory;
 final class SnapshotReceiver {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotReceiver.class);
 
-  /**
-   * An incoming snapshot is synced to disk after this many chunks. That keeps the final sync short,
-   * so that the request with the last chunk does not time out.
-   */
+  /** Keeps the final sync short, so that the request with the last chunk does not time out. */
   private static final int CHUNKS_PER_SYNC = 16;
 
   private static final long ABANDONED_AFTER_NS = TimeUnit.MINUTES.toNanos(1);
@@ -72,8 +69,7 @@ final class SnapshotReceiver {
       return reply;
     } catch (IOException | RuntimeException e) {
       if (published) {
-        // The received snapshot is already stored, but Ratis may not have loaded it. Reopening the
-        // log loads it from disk.
+        // The snapshot is stored, but Ratis may not have loaded it. Reopening the log does.
         reopenLog.accept(e);
       }
       removeTransfers(directory(chunk)::equals);
@@ -104,9 +100,7 @@ final class SnapshotReceiver {
     }
   }
 
-  /**
-   * Runs inside {@link #receive}, after Ratis wrote the last chunk and before it purges the log.
-   */
+  /** Runs inside {@link #receive}, after Ratis wrote the last chunk and before it purges. */
   synchronized void publish() {
     SnapshotChunkProto chunk = Objects.requireNonNull(current);
     try {
@@ -144,10 +138,7 @@ final class SnapshotReceiver {
     }
   }
 
-  /**
-   * The temporary directory in which Ratis collects this transfer's chunks. The name must match the
-   * one that Ratis's SnapshotManager uses.
-   */
+  /** Where Ratis's SnapshotManager collects this transfer's chunks. The name must match. */
   private Path directory(SnapshotChunkProto chunk) {
     return store.getTmpDir().toPath().resolve("snapshot-" + chunk.getRequestId());
   }

@@ -96,11 +96,7 @@ final class SnapshotStore implements StateMachineStorage {
     return !all.isEmpty() && all.getFirst().at.getIndex() > latestIndex();
   }
 
-  /**
-   * Restores the applier from the newest readable snapshot, or to an empty state.
-   *
-   * @return the snapshot's log position; empty if there is none
-   */
+  /** Restores the newest readable snapshot and returns its position, or starts with no state. */
   Optional<TermIndex> restore(Applier applier) throws IOException {
     for (Found found : newestFirst()) {
       try {
@@ -118,11 +114,7 @@ final class SnapshotStore implements StateMachineStorage {
     return Optional.empty();
   }
 
-  /**
-   * Writes a snapshot.
-   *
-   * @return the index up to which the log is no longer needed, or -1
-   */
+  /** Returns the index up to which the log is no longer needed, or -1. */
   long write(TermIndex at, SnapshotWriter writer) throws IOException {
     Path unfinished = dir.resolve(UNFINISHED + name(at));
     try {

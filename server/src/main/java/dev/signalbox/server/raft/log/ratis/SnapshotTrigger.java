@@ -1,10 +1,11 @@
 package dev.signalbox.server.raft.log.ratis;
+import java.util.function.LongSupplier;
 
 /** Counts what has been applied since the last snapshot and says when the next is due. */
 final class SnapshotTrigger {
   private final RatisConfig.Snapshots limits;
   private final boolean manySegments;
-  private final SnapshotTrigger.Clock clock;
+  private final LongSupplier nanoClock;
 
   private long entries;
   private long bytes;
@@ -13,9 +14,7 @@ final class SnapshotTrigger {
   private boolean segmentsDone;
   private long notBeforeNs;
 
-  interface Clock {
-    long nanoTime();
-  }
+  
 
   static final long RETRY_AFTER_NS = 10_000_000_000L;
 
@@ -26,11 +25,11 @@ final class SnapshotTrigger {
    */
   static final long APPLY_MAX_NS = 10_000_000_000L;
 
-  SnapshotTrigger(RatisConfig.Snapshots limits, boolean manySegments, Clock clock) {
+  SnapshotTrigger(RatisConfig.Snapshots limits, boolean manySegments, LongSupplier nanoClock) {
     this.limits = limits;
     this.manySegments = manySegments;
-    this.clock = clock;
-    this.notBeforeNs = clock.nanoTime();
+    this.nanoClock = nanoClock;
+    this.notBeforeNs = nanoClock.getAsLong();
   }
 
   synchronized void reset() {
@@ -49,7 +48,7 @@ final class SnapshotTrigger {
             || bytes >= limits.bytesMax()
             || applyNs >= APPLY_MAX_NS
             || (manySegments && !segmentsDone);
-    return due && !writing && clock.nanoTime() - notBeforeNs >= 0;
+    return due && !writing && nanoClock.getAsLong() - notBeforeNs >= 0;
   }
 
   /** The state has been copied for a snapshot. */
@@ -67,6 +66,6 @@ final class SnapshotTrigger {
   synchronized void failed() {
     writing = false;
     entries = limits.entriesMax();
-    notBeforeNs = clock.nanoTime() + RETRY_AFTER_NS;
+    notBeforeNs = nanoClock.getAsLong() + RETRY_AFTER_NS;
   }
 }

@@ -1,5 +1,6 @@
 package dev.signalbox.server.raft.log.ratis;
 
+import dev.signalbox.worker.background.Scheduler;
 import dev.signalbox.server.raft.log.DiskGate;
 import dev.signalbox.server.raft.log.ratis.StateMachineBridge.StateCopy;
 import java.io.IOException;
@@ -18,7 +19,7 @@ final class Snapshotter {
 
   private final SnapshotStore store;
   private final DiskGate gate;
-  private final ScheduledThreadPoolExecutor thread = RaftThreads.daemon("log-snapshot");
+  private final ScheduledThreadPoolExecutor thread = new Scheduler("log-snapshot");
 
   Snapshotter(SnapshotStore store, DiskGate gate) {
     this.store = store;
@@ -47,8 +48,7 @@ final class Snapshotter {
   private void writeRequested(RatisMember node) {
     boolean written = false;
     try {
-      // copyState() blocks while a log entry is being applied, so a snapshot that was requested
-      // during that entry includes it.
+      // copyState() waits for the entry being applied, so the snapshot includes it.
       written = node.bridge().copyState().map(copy -> write(node, copy)).orElse(true);
     } catch (RuntimeException e) {
       LOG.warn("event=snapshot_failed retrying=later", e);
@@ -106,8 +106,7 @@ final class Snapshotter {
     try {
       long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(CLOSE_WAIT_SECONDS);
       while (!thread.awaitTermination(100, TimeUnit.MILLISECONDS)) {
-        // Give up on a full disk: the snapshot waits for the run history's flush, which needs
-        // space.
+        // Gives up on a full disk, because the snapshot waits for the history's flush.
         if (!gate.fits(0) || System.nanoTime() - deadlineNs > 0) {
           LOG.warn("event=snapshot_abandoned");
           thread.shutdownNow();

@@ -30,7 +30,6 @@ import org.jspecify.annotations.Nullable;
  * opens. After {@link #detach} it never calls the applier again.
  */
 final class StateMachineBridge extends BaseStateMachine {
-  /** Callbacks from the bridge to the log. */
   interface Events {
     void applied(long index);
 
@@ -46,11 +45,7 @@ final class StateMachineBridge extends BaseStateMachine {
     void applierFailed(Throwable cause);
   }
 
-  /**
-   * What was found on disk.
-   *
-   * @param logFirst the index of the first entry of the log, -1 if there is none
-   */
+  /** {@code logFirst} is the index of the first log entry on disk, or -1 if there is none. */
   record Opened(long logFirst, SnapshotTrigger trigger) {}
 
   /** The state after a log entry, ready to be written as a snapshot. */
@@ -111,8 +106,7 @@ final class StateMachineBridge extends BaseStateMachine {
   private synchronized void restore() throws IOException {
     TermIndex at = snapshots.restore(applier).orElse(TermIndex.INITIAL_VALUE);
     if (logFirst > at.getIndex() + 1) {
-      // Entries between the snapshot and the start of the log are missing. Fails now, because Ratis
-      // would wait for them forever.
+      // Ratis would wait forever for the missing entries.
       throw new LogDamagedException(
           ErrorCode.LOG_DAMAGED,
           ("the log begins at entry %d, but the newest usable snapshot ends"
@@ -137,8 +131,7 @@ final class StateMachineBridge extends BaseStateMachine {
     try {
       restored(snapshots.restoreInstalled(applier));
     } catch (IOException | RuntimeException e) {
-      // Does not throw, because that can hang Ratis's apply thread. The log is reopened instead,
-      // which loads the snapshot again or reports it as damaged.
+      // Throwing can hang Ratis's apply thread. Reopening retries the snapshot, or reports damage.
       detached = true;
       events.broken(e);
     }
@@ -256,10 +249,7 @@ final class StateMachineBridge extends BaseStateMachine {
     return true;
   }
 
-  /**
-   * Copies the state for a snapshot. Returns empty if the newest snapshot is up to date, or if
-   * entries are no longer applied because of a failure or shutdown.
-   */
+  /** Empty if the newest snapshot is up to date, or after a failure or shutdown. */
   synchronized Optional<StateCopy> copyState() {
     if (detached || lastCommandIndex <= snapshots.latestIndex()) {
       return Optional.empty();
