@@ -10,16 +10,11 @@ import dev.signalbox.core.value.Values;
 import java.util.Map;
 import java.util.TreeMap;
 
-/**
- * Builds the outcomes of approval tasks. The values that the approver enters become task outputs.
- */
+/** Outcomes of approval tasks. The values that the approver enters become task outputs. */
 public final class ApprovalOutcomes {
   private ApprovalOutcomes() {}
 
-  /**
-   * The outcome of a granted approval. The caller must have validated {@code inputs}, the values
-   * that the approver entered, against the form.
-   */
+  /** The caller must have validated the approver's {@code inputs} against the form. */
   public static Outcome approved(
       ApprovalForm form, Map<String, String> inputs, String by, String reason, ValueRules rules) {
     Values.Builder values = Values.NONE.edit();

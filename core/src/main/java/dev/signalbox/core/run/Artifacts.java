@@ -35,7 +35,6 @@ public final class Artifacts {
   private final Run run;
   private final Map<String, Artifact> found = new TreeMap<>();
 
-  /** Maps a task's index to the length of the longest artifact chain up to and including it. */
   private final Map<Integer, Integer> depths = new TreeMap<>();
 
   private Artifacts(Run run) {
@@ -131,10 +130,7 @@ public final class Artifacts {
     return texts.flatMap(text -> ResultFiles.in(text).stream()).toList();
   }
 
-  /**
-   * Visits the tasks upstream of {@code starts}. It uses an explicit stack instead of recursion,
-   * because a dependency chain may be 10,000 tasks long.
-   */
+  /** Iterates instead of recursing, because a dependency chain may be 10,000 tasks long. */
   private void visitUpstream(List<Integer> starts, boolean inclusive) {
     Set<Integer> opened = new TreeSet<>();
     Deque<Integer> stack = new ArrayDeque<>(starts);

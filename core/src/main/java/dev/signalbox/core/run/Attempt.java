@@ -5,24 +5,13 @@ import dev.signalbox.core.value.Values;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One try of one task on one worker. Times are the leader's wall time in milliseconds since 1970; 0
- * means not yet.
- *
+ * One try of one task on one worker. Times are the leader's wall time in epoch milliseconds; 0
+ * means not yet. See {@link Outcome} for the components that describe its end.
  * @param number from 1 within its task
  * @param ordinal from 0 within its run, in the order of assignment
- * @param worker the assigned worker
  * @param fence the fencing token that its reports must carry
- * @param stop why it is being stopped
- * @param assignedMs when it was assigned
- * @param startedMs when it began to run
  * @param endedMs when its end was recorded
- * @param exitCode 0 to 255, or -1 when it did not exit by itself
- * @param signal the signal that ended it, or 0
  * @param message for users: how it ended, or why it does not run yet
- * @param silent whether it ended without writing any output
- * @param values its task outputs
- * @param artifacts its output files
- * @param outputBytes the size of its log and results, once it has ended; 0 if unknown
  * @param gpus a bit for each of the worker's GPUs that it holds while it is live
  */
 public record Attempt(

@@ -5,11 +5,7 @@ import dev.signalbox.core.job.Bounds;
 /**
  * Identifies one attempt permanently. Engines derive the names of processes and containers from it,
  * so that those can be found again.
- *
- * @param task the task's name
- * @param number 1 for the first attempt of the task
- * @param fence grows with every assignment in the cluster; a report with another fence changes
- *     nothing
+ * @param fence grows with every assignment in the cluster; a report with another fence is ignored
  */
 public record AttemptKey(RunId run, String task, int number, long fence) {
   public AttemptKey {

@@ -20,10 +20,7 @@ record AttemptRules(Run run, int task, long nowMs, RunContext context) {
     record Again(long delayMs) implements Next {}
   }
 
-  /**
-   * The outcome to record for the attempt. A timeout becomes a success for a task that only sleeps,
-   * and for a waiting task with {@link OnTimeout#SUCCEED}.
-   */
+  /** The outcome to record. A timeout is a success for a sleep, or with OnTimeout.SUCCEED. */
   Outcome recorded(Outcome reported) {
     TaskSpec spec = run.taskSpec(task);
     boolean succeeds =
@@ -53,10 +50,7 @@ record AttemptRules(Run run, int task, long nowMs, RunContext context) {
             || run.spec().timeoutMs() == 0);
   }
 
-  /**
-   * Enforces the limit on the total size of a run's task outputs, including this attempt's. The
-   * limit exists because the outputs are stored with the run.
-   */
+  /** Limits the total size of a run's task outputs, because they are stored with the run. */
   private Outcome bounded(Outcome outcome) {
     if (outcome.values().isEmpty()) {
       return outcome;
@@ -72,11 +66,7 @@ record AttemptRules(Run run, int task, long nowMs, RunContext context) {
         context.rules().texts().outputsTooLarge(Outcome.RUN_VALUES_BYTES_MAX));
   }
 
-  /**
-   * Decides the next step. The attempt's end must already be recorded in the run.
-   *
-   * @param random 0 to 1, for the jitter of a retry
-   */
+  /** The attempt's end must already be recorded. {@code random}, 0 to 1, jitters a retry. */
   Next after(Outcome outcome, double random) {
     TaskSpec spec = run.taskSpec(task);
     ExitCodes codes = spec.get(TaskOption.EXIT_CODES);

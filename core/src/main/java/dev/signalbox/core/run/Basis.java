@@ -26,10 +26,7 @@ public record Basis(long definition, long params, long variables, long assets, l
       this.words = words;
     }
 
-    /**
-     * The phrase for this aspect in messages. Those are part of the replicated state, so rewording
-     * it needs a new feature level.
-     */
+    /** Used in messages of the replicated state, so rewording needs a new feature level. */
     public String words() {
       return words;
     }
@@ -55,9 +52,7 @@ public record Basis(long definition, long params, long variables, long assets, l
     return new long[] {definition, params, variables, assets, question};
   }
 
-  /**
-   * Uses variable-length encoding, because most tasks have 0 for variables, assets and question.
-   */
+  /** Writes varints, because most tasks have 0 for variables, assets and question. */
   void write(ByteWriter out) {
     for (long hash : hashes()) {
       out.zigzag(hash);

@@ -39,9 +39,7 @@ public record ChildTask(
     List<String> progress) {
   public static final String SOURCE = "source:";
 
-  /**
-   * The prefix of an output line with a JSON array: a dbt node's name, a detail type, and values.
-   */
+  /** Prefixes an output line with a JSON array: a dbt node's name, a detail type, and values. */
   public static final String DETAIL = "[dbt.node] ";
 
   private static final TaggedFields.Schema FIELDS = new TaggedFields.Schema();

@@ -21,10 +21,7 @@ public final class ChildTasks {
 
   private ChildTasks() {}
 
-  /**
-   * Merges a worker's report into the task's list of child tasks. Stale entries are ignored,
-   * because a restarted worker resends all reports of an attempt.
-   */
+  /** Ignores stale entries, because a restarted worker resends all reports of an attempt. */
   static List<ChildTask> merged(Run run, int task, List<ChildTask> reported) {
     int attempt = run.liveAttempt(task).number();
     Map<String, ChildTask> all = new LinkedHashMap<>();
@@ -49,9 +46,7 @@ public final class ChildTasks {
     return run.tasks().stream().mapToInt(task -> task.children().size()).sum();
   }
 
-  /**
-   * All child tasks for display. Those still running when their attempt ended count as cancelled.
-   */
+  /** All child tasks for display. Those running when their attempt ended count as cancelled. */
   public static List<Found> all(Run run) {
     List<Found> all = new ArrayList<>();
     for (int task = 0; task < run.tasks().size(); task++) {

@@ -12,10 +12,7 @@ import java.util.List;
 public final class CommittedSql {
   static final String NOT_RETRIED = ". It is not retried, because that could repeat its writes";
 
-  /**
-   * The errors that mean that the statements ran, but their results were not stored. Replaying the
-   * log must give the same retry decisions, so changing this list needs a new feature level.
-   */
+  /** Log replay must give the same retry decisions, so a change needs a new feature level. */
   private static final List<ErrorCode> CODES =
       List.of(
           ErrorCode.EXEC_OUTPUT_LIMIT,

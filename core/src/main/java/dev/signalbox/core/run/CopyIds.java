@@ -14,10 +14,7 @@ import java.util.TreeMap;
 public final class CopyIds {
   private CopyIds() {}
 
-  /**
-   * The idempotency key for the task's append to a table. Each loop item, and each repetition of a
-   * repeating task, gets its own.
-   */
+  /** Each loop item, and each repetition of a repeating task, gets its own key. */
   public static String of(Run run, int task) {
     String name = run.taskSpec(task).name();
     String[] parts = {
@@ -59,10 +56,7 @@ public final class CopyIds {
     return inherited.contains("/") ? inherited : inherited + "/" + oldName;
   }
 
-  /**
-   * The run's part of an idempotency key. It includes the creation time, because runs of different
-   * clusters can have the same id.
-   */
+  /** Includes the creation time, because runs of different clusters can have the same id. */
   private static String stamp(Run run) {
     return run.id() + "@" + run.createdMs();
   }

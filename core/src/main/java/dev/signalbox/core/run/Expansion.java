@@ -160,9 +160,7 @@ final class Expansion {
         .withWhen(expanded.isEmpty() ? TriggerRule.ALL_SUCCEEDED : TriggerRule.NONE_FAILED);
   }
 
-  /**
-   * Chains a nested job's repetitions: each follows the previous one until the condition is true.
-   */
+  /** Makes each repetition of a nested job follow the previous one until the condition holds. */
   private static void chainRounds(List<TaskSpec> rounds, String until) {
     Trigger again = new Trigger(TriggerRule.ALL_SUCCEEDED, "!(" + until + ")");
     for (int i = 0; i < rounds.size(); i++) {
@@ -301,10 +299,7 @@ final class Expansion {
     }
   }
 
-  /**
-   * Adapts a nested job's task to the run by prefixing its name with that of {@code parent}, the
-   * task that calls the job. A task without dependencies gets those of {@code parent}.
-   */
+  /** Adapts a nested job's task to the run. {@code parent} is the task that calls the job. */
   private TaskSpec within(TaskSpec parent, TaskSpec task) throws ExpansionFailure {
     String prefix = parent.name() + ".";
     if (!Bounds.isName(prefix + task.name())) {

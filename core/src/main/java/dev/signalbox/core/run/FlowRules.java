@@ -19,10 +19,7 @@ public class FlowRules {
    */
   protected static final long GENERATED_BYTES_MAX = 8L * Bounds.SPEC_BYTES_MAX;
 
-  /**
-   * The attempt outcome to store in the run. Once the run has many attempts, the message is
-   * truncated to save memory.
-   */
+  /** Truncates the message once the run has many attempts, to save memory. */
   public Outcome stored(Run run, Outcome outcome) {
     return run.attemptsTotal() <= Bounds.WHOLE_MESSAGES_MAX ? outcome : outcome.brief();
   }
@@ -46,10 +43,7 @@ public class FlowRules {
     return true;
   }
 
-  /**
-   * Removes duplicates from the loops and nested jobs that are ready to be expanded. A task is
-   * listed several times if several of its dependencies ended together.
-   */
+  /** A task is due several times if several of its dependencies ended together. */
   public List<Integer> toExpand(List<Integer> due) {
     return due.stream().distinct().toList();
   }
@@ -81,10 +75,7 @@ public class FlowRules {
     return true;
   }
 
-  /**
-   * Whether a job that has a schedule, when called as a nested job, inherits the data window of the
-   * run that calls it.
-   */
+  /** Whether a nested job that has a schedule inherits the data window of the calling run. */
   public boolean passesWindows() {
     return true;
   }

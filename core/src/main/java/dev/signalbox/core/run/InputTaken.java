@@ -1,9 +1,4 @@
 package dev.signalbox.core.run;
 
-/**
- * How much input a task has accepted.
- *
- * @param offset the total number of bytes accepted
- * @param closed whether the task accepts no more input
- */
+/** The total number of input bytes that a task has accepted, and whether it takes no more. */
 public record InputTaken(long offset, boolean closed) {}

@@ -105,10 +105,7 @@ public record Inputs(Run run, ValueRules rules) {
     }
   }
 
-  /**
-   * Adds the values that the task stores between runs, and the outputs of its earlier attempts or
-   * repetitions.
-   */
+  /** Adds the task's state from earlier runs, and the outputs of its earlier attempts. */
   private void addOwnValues(int task, Values.Builder all) {
     TaskSpec reader = run.taskSpec(task);
     if (rules.hasState(reader)) {
@@ -192,9 +189,7 @@ public record Inputs(Run run, ValueRules rules) {
     return all.build();
   }
 
-  /**
-   * The task's outputs. A nested job has those of its tasks; on a name clash the later task wins.
-   */
+  /** A nested job has the outputs of its tasks; on a name clash the later task wins. */
   Values outputs(int task) {
     TaskSpec spec = run.taskSpec(task);
     if (spec.get(TaskOption.EXPRESSIONS) && run.task(task).state() != TaskState.SUCCEEDED) {

@@ -20,9 +20,7 @@ public final class Lateness {
     return run.isLate() && run.message().startsWith(FrozenText.LATE);
   }
 
-  /**
-   * The wall time at which the run becomes late. NEVER if it is already late or is being stopped.
-   */
+  /** The wall time at which the run becomes late. NEVER if it already is, or is being stopped. */
   public static long dueMs(Run run) {
     return run.spec().limits().isNone() || run.isLate() || run.stop().requested()
         ? NEVER

@@ -9,14 +9,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * How an attempt ended.
- *
- * @param state a terminal state
  * @param exitCode 0 to 255, or -1 when it did not exit by itself
  * @param signal the signal that ended it, or 0
  * @param message a description for users; may be empty
  * @param silent whether it wrote no output, so that readers need not look for any
  * @param values its task outputs
- * @param artifacts its output files
  * @param outputBytes the size of its log and results; 0 if unknown
  */
 public record Outcome(
@@ -42,12 +39,10 @@ public record Outcome(
     message = Bounds.message(message);
   }
 
-  /** Creates the outcome of an attempt that may have written output. */
   public Outcome(AttemptState state, int exitCode, int signal, String message) {
     this(state, exitCode, signal, message, false, Values.NONE, null, 0, Usage.NONE);
   }
 
-  /** Returns a copy that is marked as having written no output. */
   public Outcome silently() {
     return new Outcome(
         state, exitCode, signal, message, true, values, artifacts, outputBytes, usage);
@@ -79,14 +74,11 @@ public record Outcome(
 
   /** Appends the program's error to the message. An error with a Signalbox code replaces it. */
   public Outcome because(String error) {
-    String why =
-        error.isEmpty() ? message : ErrorCode.isCoded(error) ? error : message + ": " + error;
-    return new Outcome(state, exitCode, signal, why, silent, values, artifacts, outputBytes, usage);
+    return withMessage(error.isEmpty() ? message : ErrorCode.isCoded(error) ? error : message + ": " + error);
   }
 
   public Outcome withNote(String note) {
-    String text = message.isEmpty() ? note : message + " (" + note + ")";
-    return withMessage(text);
+    return withMessage(message.isEmpty() ? note : message + " (" + note + ")");
   }
 
   public Outcome withMessage(String text) {
@@ -94,18 +86,8 @@ public record Outcome(
         state, exitCode, signal, text, silent, values, artifacts, outputBytes, usage);
   }
 
-  /** Returns a copy with a truncated message. */
   public Outcome brief() {
-    return new Outcome(
-        state,
-        exitCode,
-        signal,
-        Bounds.cut(message, Bounds.BRIEF_CHARS_MAX),
-        silent,
-        values,
-        artifacts,
-        outputBytes,
-        usage);
+    return withMessage(Bounds.cut(message, Bounds.BRIEF_CHARS_MAX));
   }
 
   public static Outcome exited(int code) {

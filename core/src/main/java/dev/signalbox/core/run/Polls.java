@@ -3,10 +3,7 @@ package dev.signalbox.core.run;
 import dev.signalbox.core.job.TaskOption;
 import java.util.stream.IntStream;
 
-/**
- * Recognizes empty polls: scheduled runs that only checked whether to send events which start other
- * jobs, and found nothing to send.
- */
+/** Recognizes empty polls: scheduled runs that only looked for events to send and found none. */
 public final class Polls {
   /** The output in which a task records how many runs its events have started. Absent for none. */
   public static final String STARTED_OUTPUT = "runs_started";

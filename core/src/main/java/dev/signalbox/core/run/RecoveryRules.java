@@ -9,10 +9,7 @@ import java.util.Optional;
 
 /** Rules for failures, rejected approvals and the retries that follow them. */
 public class RecoveryRules {
-  /**
-   * Finds an approval inside this loop or nested job that was not granted, and so must keep
-   * downstream tasks from running.
-   */
+  /** An ungranted approval inside this loop or nested job, which blocks downstream tasks. */
   public Optional<String> missingApproval(Run run, int task) {
     return Rejections.stopping(run, task);
   }

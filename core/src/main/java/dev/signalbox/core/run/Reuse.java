@@ -33,10 +33,7 @@ public final class Reuse {
   public enum Kind {
     /** The task succeeded in an earlier run. */
     SUCCEEDED,
-    /**
-     * An earlier run skipped the task: manually, by a rejected approval, or by a condition on its
-     * stored values.
-     */
+    /** Skipped earlier: manually, by a rejected approval, or by a condition on stored values. */
     SKIPPED,
     /** A user has done the task's work manually. */
     DONE,
@@ -115,10 +112,7 @@ public final class Reuse {
       };
     }
 
-    /**
-     * Describes the result to users. The text becomes part of the replicated state, so a new
-     * wording must be gated by a feature level, or servers of different versions would diverge.
-     */
+    /** The text is part of the replicated state, so rewording it needs a new feature level. */
     public String message() {
       String what =
           switch (kind) {
@@ -222,10 +216,7 @@ public final class Reuse {
     return valuesBytes;
   }
 
-  /**
-   * Adjusts tasks from index {@code from} on to resume at checkpoints, and to start even if a
-   * dependency is left out.
-   */
+  /** Applies the checkpoints and forced starts to the tasks from index {@code from} on. */
   JobSpec applyTo(JobSpec job, int from) {
     if (forced.isEmpty() && checkpoints.isEmpty()) {
       return job;

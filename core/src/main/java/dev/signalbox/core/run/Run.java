@@ -20,17 +20,12 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
- * One execution of a job. Immutable, so readers need no lock.
- *
- * @param submission the accepted request
+ * One execution of a job. Immutable, so readers need no lock. Times are the leader's wall time in
+ * epoch milliseconds; 0 means not yet.
  * @param spec the submitted job, plus the tasks added by expanding loops and nested jobs
  * @param index the index of the log entry that submitted it; a server that has not applied that
- *     entry does not know the run
- * @param createdMs when it was submitted, wall time of the leader, milliseconds since 1970
- * @param startedMs when its first attempt was assigned; 0 is not yet
- * @param endedMs when it ended; 0 is not yet
- * @param stop why it is being stopped
- * @param message a description for users
+ * entry does not know the run
+ * @param startedMs when its first attempt was assigned
  * @param tasks in the order of the spec
  * @param changes its state transitions so far, without the initial QUEUED
  */
@@ -144,10 +139,7 @@ public record Run(
     return nestedJobOf(task).map(Action.NestedJob::assets).orElse(spec.assets());
   }
 
-  /**
-   * Returns the compact form for storage. A registered job's assets (its files) are replaced by
-   * their ids, because the job registry already stores the contents.
-   */
+  /** The form for storage: a registered job's assets become ids, as the registry stores them. */
   public Run brief() {
     return submission.origin().version() > 0 ? withAssets(Assets::reference) : this;
   }
@@ -156,10 +148,7 @@ public record Run(
     return Assets.areIn(spec) ? withSpecs(job -> Assets.map(job, change)) : this;
   }
 
-  /**
-   * Returns a copy marked as created before feature level 5, so that the run keeps the semantics of
-   * release 0.4 by default after a cluster upgrade.
-   */
+  /** Marks the run, so that it defaults to the semantics of release 0.4 after an upgrade. */
   public Run predatingLevel5() {
     return withSpecs(job -> job.with(TaskOption.PREDATES_LEVEL_5, true));
   }
@@ -203,9 +192,7 @@ public record Run(
     return stop.requested() && (stop == StopCause.AT_ONCE || !goesOn);
   }
 
-  /**
-   * Whether the task has failed or was cancelled, and is neither optional nor in an optional job.
-   */
+  /** Whether the task has failed or was cancelled, and that is not tolerated as optional. */
   public boolean failsRun(int task) {
     TaskState end = task(task).state();
     for (int at = task; at >= 0 && end == TaskState.FAILED && !stopped(task); at = enclosing(at)) {
@@ -222,10 +209,7 @@ public record Run(
     return loop >= 0 && loop != task ? loop : spec.indexOf(taskSpec(task).parent());
   }
 
-  /**
-   * Whether the run has exceeded its expected duration or its deadline. There is no flag for this:
-   * a live run that is not being stopped has a message only if it is late.
-   */
+  /** Lateness has no flag: a live run that is not being stopped has a message only if late. */
   public boolean isLate() {
     return !state.terminal() && !stop.requested() && !message.isEmpty();
   }
@@ -275,10 +259,7 @@ public record Run(
         List.of());
   }
 
-  /**
-   * The {@link Origin} to send to the task's worker. It has only what the worker cannot derive from
-   * the task: the time zone and, for a copy task, the ids from {@link CopyIds}.
-   */
+  /** Has only what the worker cannot derive from the task: the time zone and {@link CopyIds}. */
   private Origin originFor(int task) {
     RunDetails zoned = RunDetails.decode(Map.of(), submission.origin().details().zone());
     return Origin.NONE.withDetails(
@@ -366,7 +347,6 @@ public record Run(
     return with(more, Tasks.of(all), changes);
   }
 
-  /** Replaces the task at the index, and records the change. */
   public Run with(int taskIndex, Task task, Change change) {
     return with(spec, tasks.with(taskIndex, task), SharedList.grown(changes, change));
   }

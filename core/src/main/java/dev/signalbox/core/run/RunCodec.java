@@ -85,11 +85,7 @@ public final class RunCodec {
     return out.toByteArray();
   }
 
-  /**
-   * Reads a run.
-   *
-   * @throws MalformedException if the bytes are invalid or have a newer format version
-   */
+  /** Throws {@link MalformedException} if the bytes are invalid or have a newer format version. */
   public static Run decode(byte[] bytes) {
     return read(new ByteReader(bytes));
   }

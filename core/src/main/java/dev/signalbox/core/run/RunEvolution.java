@@ -5,7 +5,6 @@ import java.util.List;
 
 /** Applies events to a run. It makes no decisions. */
 public final class RunEvolution {
-  /** The task index of an event that concerns the whole run. */
   public static final int WHOLE_RUN = -1;
 
   private RunEvolution() {}
@@ -69,10 +68,7 @@ public final class RunEvolution {
     };
   }
 
-  /**
-   * Shifts the times that timers depend on by {@code byMs}, after a step of the wall clock. Other
-   * timestamps keep their recorded values.
-   */
+  /** Shifts only the times that timers depend on, after a step of the wall clock. */
   public static Run moved(Run run, long byMs) {
     List<Task> tasks = new ArrayList<>(run.tasks());
     for (int i = 0; i < tasks.size(); i++) {

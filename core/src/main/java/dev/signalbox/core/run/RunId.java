@@ -2,11 +2,7 @@ package dev.signalbox.core.run;
 
 import java.util.OptionalLong;
 
-/**
- * The id of a run. The state machine assigns increasing numbers, and never reuses one in a cluster.
- *
- * @param value 1 or more
- */
+/** The id of a run. The state machine assigns increasing numbers, and never reuses one. */
 public record RunId(long value) implements Comparable<RunId> {
   public RunId {
     if (value < 1) {

@@ -34,10 +34,7 @@ public final class RunMetadata {
             .anyMatch(task -> isReadBy(task) || task.action() instanceof Action.JobCall);
   }
 
-  /**
-   * Whether the task may read {@code run.*} values. A task with a SQL file always may, because the
-   * file's text is not known before the task starts.
-   */
+  /** A SQL file always counts as reading {@code run.*}: its text is unknown before the start. */
   public static boolean isReadBy(TaskSpec task) {
     return task.get(TaskOption.EXPRESSIONS) || !task.files().sqlFile().isEmpty();
   }
@@ -58,10 +55,7 @@ public final class RunMetadata {
     return with(outdated(run), details -> details.afterBackfill = true);
   }
 
-  /**
-   * Adds a warning to a run that a user forced to start while it still waited for an upstream job
-   * or dataset. {@code wait} describes what was missing; if it is empty, no warning is added.
-   */
+  /** Warns that a user forced the run to start without the job or dataset in {@code wait}. */
   public static Submission released(Submission run, Optional<String> wait) {
     return wait.map(
             text -> withCarryover(run, Carryover.onlyWarnings(List.of(releaseWarning(text)))))
@@ -151,7 +145,6 @@ public final class RunMetadata {
     return with(run, details -> details.commit = commit);
   }
 
-  /** See {@link RunDetails#appends}. */
   public static Submission withAppends(Submission retry, Map<String, String> appends) {
     return with(retry, details -> details.appends = appends);
   }

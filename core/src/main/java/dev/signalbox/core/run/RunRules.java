@@ -30,12 +30,6 @@ public final class RunRules {
 
   private Run run;
 
-  /**
-   * Creates the rules for one run.
-   *
-   * @param nowMs the current wall time
-   * @param applyEvent applies an event and returns the updated run
-   */
   public RunRules(Run run, long nowMs, RunContext context, Function<RunEvent, Run> applyEvent) {
     this.run = run;
     this.nowMs = nowMs;
@@ -56,7 +50,6 @@ public final class RunRules {
     run = applyEvent.apply(event);
   }
 
-  // ---- stopping ------------------------------------------------------------------------------
 
   public void stop(StopCause cause, String message) {
     // Tasks with the rule ALWAYS clean up after others, so a run that never started omits them.
@@ -95,9 +88,9 @@ public final class RunRules {
     }
     // A loop item that is still WAITING does not count toward the loop's concurrency limit, so
     // ending it must not let another item start.
-    boolean letIn = run.task(task).state() != TaskState.WAITING;
+    boolean admitted = run.task(task).state() != TaskState.WAITING;
     end(task, state, message);
-    settle(List.of(task), letIn);
+    settle(List.of(task), admitted);
     finishIfDone();
   }
 
@@ -107,7 +100,6 @@ public final class RunRules {
     }
   }
 
-  // ---- attempts ------------------------------------------------------------------------------
 
   /**
    * Gives a ready task the values that it stored in earlier runs, for its next attempt.
@@ -180,11 +172,7 @@ public final class RunRules {
     }
   }
 
-  /**
-   * Handles the end of an attempt whose processes have all exited.
-   *
-   * @param random 0 to 1, for the jitter of a retry
-   */
+  /** All of the attempt's processes must have exited. {@code random}, 0 to 1, jitters a retry. */
   public void attemptEnded(int task, Outcome reported, double random) {
     Outcome outcome =
         new AttemptRules(run, task, nowMs, context)
@@ -206,7 +194,6 @@ public final class RunRules {
     }
   }
 
-  // ---- the graph -----------------------------------------------------------------------------
 
   /** Evaluates the waiting tasks without dependencies, which only their conditions can block. */
   public void begin() {
@@ -222,15 +209,13 @@ public final class RunRules {
     }
   }
 
-  /** Starts or skips the dependents of these ended tasks, and propagates the skips. */
   private void settle(List<Integer> ended) {
     settle(ended, true);
   }
 
   /**
-   * Starts or skips the dependents of these ended tasks.
-   *
-   * @param makeRoom whether further items of the same loop may start in their place
+   * Starts or skips the dependents of these ended tasks, and propagates the skips. With {@code
+   * makeRoom}, further items of the same loop may start in their place.
    */
   private void settle(List<Integer> ended, boolean makeRoom) {
     if (run.tasks().size() == 1 && dueToExpand.isEmpty()) {
@@ -258,9 +243,7 @@ public final class RunRules {
     }
   }
 
-  /**
-   * Starts a waiting task if it is due. Returns true if the task ended instead, without starting.
-   */
+  /** Starts a waiting task if it is due. Returns true if it ended instead, without starting. */
   private boolean endsBefore(int task) {
     Triggers.Verdict verdict = Triggers.of(run, task, context);
     if (!(verdict instanceof Triggers.Verdict.Wait) && endsUnapproved(task)) {
@@ -302,10 +285,7 @@ public final class RunRules {
     return run.stopped(task) ? TaskState.CANCELLED : TaskState.FAILED;
   }
 
-  /**
-   * Starts the next item of a loop with a concurrency limit. Returns true if the item ended at
-   * once, by reusing the result of an earlier run.
-   */
+  /** Starts a limited loop's next item. Returns true if it ended at once by reusing a result. */
   private boolean endsOnEntry(int task) {
     if (Triggers.of(run, task, context) instanceof Triggers.Verdict.Start) {
       admit(task);
@@ -381,10 +361,7 @@ public final class RunRules {
     }
   }
 
-  /**
-   * Expands the due loops and nested jobs, and starts the new tasks that are ready. Returns the
-   * tasks that ended without starting.
-   */
+  /** Expands the due loops and nested jobs. Returns the tasks that ended without starting. */
   private List<Integer> expandTasks() {
     List<Integer> due = context.rules().flow().toExpand(dueToExpand);
     dueToExpand.clear();
@@ -425,7 +402,6 @@ public final class RunRules {
     return ended;
   }
 
-  // ---- the end -------------------------------------------------------------------------------
 
   private void finishIfDone() {
     if (!run.tasks().allEnded()) {
@@ -441,8 +417,8 @@ public final class RunRules {
                 ? RunState.CANCELLED
                 : RunState.FAILED;
     // A late run that succeeds keeps its lateness message.
-    boolean says = succeeded ? run.isLate() : run.stop().requested();
-    String message = says ? run.message() : succeeded ? "" : failure();
+    boolean keepsMessage = succeeded ? run.isLate() : run.stop().requested();
+    String message = keepsMessage ? run.message() : succeeded ? "" : failure();
     message = context.rules().recovery().endMessage(message, run);
     emit(new RunEvent.RunEnded(run.id(), end, message, nowMs));
   }

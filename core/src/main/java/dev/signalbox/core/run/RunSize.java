@@ -89,10 +89,7 @@ public final class RunSize {
             : HeapSize.of(ActionCodec.storedTexts(action)));
   }
 
-  /**
-   * Estimates the map's size in bytes, for the limits on task outputs and on values kept between
-   * runs. The formula must stay the one that released versions use.
-   */
+  /** The size in bytes for the limits on task outputs and state. The formula must not change. */
   public static long texts(Map<String, String> map) {
     long bytes = 0;
     for (Map.Entry<String, String> each : map.entrySet()) {

@@ -1,14 +1,9 @@
 package dev.signalbox.core.run;
 
-/**
- * Why a run or an attempt is being stopped. Ordinals are part of the disk format: add at the end
- * only.
- */
+/** Why a run or an attempt is being stopped. Ordinals are stored: add at the end only. */
 public enum StopCause {
   NONE,
-  /** A user requested cancellation. */
   CANCEL,
-  /** The timeout expired. */
   TIMEOUT,
   /** No client fetched output within the submission's fetch timeout. */
   NOT_FETCHED,

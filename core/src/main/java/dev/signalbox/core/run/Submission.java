@@ -16,14 +16,10 @@ import java.util.TreeMap;
 
 /**
  * An accepted request to run a job.
- *
- * @param spec the job
  * @param values the parameters that override the spec's, and the variables that the run has read
  * @param priority -100 to 100; higher goes first within a queue
  * @param fetchTimeoutMs cancels the run if no client fetches for this long; 0 is never
- * @param cause why it was submitted
  * @param requestId the idempotency key; may be empty
- * @param origin the job version, retry or backfill that it comes from
  */
 public record Submission(
     JobSpec spec,
@@ -79,17 +75,12 @@ public record Submission(
     return new Submission(other, values, priority, fetchTimeoutMs, cause, requestId, Origin.NONE);
   }
 
-  /**
-   * Returns a copy with another representation of the same job, such as one with only asset ids.
-   */
+  /** Substitutes another representation of the same job, such as one with only asset ids. */
   public Submission withFormOf(JobSpec same) {
     return new Submission(same, values, priority, fetchTimeoutMs, cause, requestId, origin);
   }
 
-  /**
-   * Returns the compact form for storage. A registered job's assets (its files) are replaced by
-   * their ids, because the job registry already stores the contents.
-   */
+  /** The form for storage: a registered job's assets become ids, as the registry stores them. */
   public Submission brief() {
     return origin.version() > 0 && !origin.ownAssets()
         ? withFormOf(Assets.map(spec, Assets::reference))
@@ -104,14 +95,11 @@ public record Submission(
     return new Submission(spec, others, priority, fetchTimeoutMs, cause, requestId, origin);
   }
 
-  /** Returns a copy with the namespace variables that the run reads. */
   public Submission withVariables(Variables variables) {
     return variables.values().isEmpty() ? this : withValues(values.with(variables.values()));
   }
 
-  /**
-   * Copies the scheduled time and window from {@code others}, unless any of them is already set.
-   */
+  /** Copies the scheduled time and window from {@code others}, unless any of them is set. */
   public Submission withWindowOf(Map<String, String> others) {
     if (ValueNames.OF_SCHEDULE.stream().anyMatch(effectiveValues()::has)) {
       return this;

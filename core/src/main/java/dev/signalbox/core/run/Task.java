@@ -75,7 +75,6 @@ public record Task(
     return attempts.isEmpty() ? Optional.empty() : Optional.of(attempts.getLast());
   }
 
-  /** The attempt that has not ended, if there is one. */
   public Optional<Attempt> live() {
     return last().filter(attempt -> !attempt.state().terminal());
   }

@@ -72,10 +72,7 @@ public final class TaskDatasets {
         .anyMatch(fullName(run, task, name)::equals);
   }
 
-  /**
-   * Whether the task runs data checks on other tasks that produce the dataset, and none of those
-   * has succeeded. Nothing was written then, so the dataset must not be updated.
-   */
+  /** Whether the task checks the dataset's producers, and none has succeeded in writing it. */
   private static boolean checksUnwritten(Run run, int task, String name) {
     List<TaskState> writers =
         CheckedTasks.checkedBy(run.spec(), run.taskSpec(task)).stream()
@@ -123,7 +120,6 @@ public final class TaskDatasets {
     return worked;
   }
 
-  /** The full names of the datasets that the task produces. */
   public static Stream<String> produces(Run run, int task) {
     return DatasetUse.of(run.taskSpec(task)).produces().stream()
         .map(name -> fullName(run, task, name));
@@ -133,9 +129,7 @@ public final class TaskDatasets {
     TaskState state = run.task(task).state();
     return state == TaskState.SUCCEEDED
         || (state == TaskState.SKIPPED
-            && Reuse.resultOf(run, task)
-                .filter(result -> result.kind() == Reuse.Kind.LEFT_OUT)
-                .isEmpty());
+            && !Reuse.isLeftOut(run, task));
   }
 
   private static boolean isItemBeside(Run run, int index, TaskSpec item) {

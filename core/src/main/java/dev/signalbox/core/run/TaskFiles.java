@@ -1,18 +1,14 @@
 package dev.signalbox.core.run;
 
+import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
 
-/**
- * The files that a task receives, generated from its job's assets.
- *
- * @param files the contents by path
- * @param problem the error message if generation failed; otherwise empty
- */
+/** A task's files by path, generated from assets. {@code problem} is empty unless that failed. */
 public record TaskFiles(Map<String, byte[]> files, String problem) {
   public static final TaskFiles NONE = new TaskFiles(Map.of(), "");
 
   public TaskFiles {
-    files = java.util.Collections.unmodifiableMap(new TreeMap<>(files));
+    files = Collections.unmodifiableMap(new TreeMap<>(files));
   }
 }

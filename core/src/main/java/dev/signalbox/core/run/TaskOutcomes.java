@@ -36,9 +36,7 @@ public final class TaskOutcomes {
     return blocked;
   }
 
-  /**
-   * The tasks that failed directly. The one in the run's message comes first, then the earliest.
-   */
+  /** The tasks that failed directly: first the one in the run's message, then the earliest. */
   public static List<Integer> failures(Run run, int countMax) {
     return run.changes().stream()
         .filter(change -> !change.ofRun() && !change.ofAttempt())
@@ -74,10 +72,7 @@ public final class TaskOutcomes {
         .toList();
   }
 
-  /**
-   * Whether the task has no dependents, ignoring those that only collect the outcomes of expanded
-   * tasks.
-   */
+  /** Whether the task has no dependents other than its enclosing loops and nested jobs. */
   private static boolean isLeaf(Run run, int task) {
     return run.spec().tasks().dependents(task).stream()
         .allMatch(next -> run.taskSpec(next).standsForOthers() && isLeaf(run, next));

@@ -1,11 +1,6 @@
 package dev.signalbox.core.run;
 
-/**
- * A task of a live run.
- *
- * @param run the run's number
- * @param task the task's index in the run
- */
+/** A task of a live run, by the run's number and the task's index. */
 public record TaskRef(long run, int task) implements Comparable<TaskRef> {
   @Override
   public int compareTo(TaskRef other) {

@@ -14,7 +14,6 @@ public enum TaskState {
     return ordinal() > RUNNING.ordinal();
   }
 
-  /** Whether the task ended without success and was not skipped. */
   public boolean failure() {
     return this == FAILED || this == CANCELLED;
   }

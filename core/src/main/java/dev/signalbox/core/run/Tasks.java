@@ -8,10 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.RandomAccess;
 
-/**
- * The states of a run's tasks, in job order. Caches the totals that the run's rules need at every
- * step.
- */
+/** The states of a run's tasks, in job order, with cached totals that every step needs. */
 public final class Tasks extends AbstractList<Task> implements RandomAccess {
   private final List<Task> all;
   private final int open;
@@ -93,7 +90,6 @@ public final class Tasks extends AbstractList<Task> implements RandomAccess {
     return open == 0;
   }
 
-  /** The number of tasks with a live attempt. */
   public int running() {
     return running;
   }
@@ -102,7 +98,6 @@ public final class Tasks extends AbstractList<Task> implements RandomAccess {
     return attempts;
   }
 
-  /** The total size of the task outputs of all attempts. */
   long valuesBytes() {
     return valuesBytes;
   }

@@ -17,11 +17,7 @@ import java.util.stream.Stream;
 public final class Teardowns {
   private static final int NAMES_MAX = 5;
 
-  /**
-   * What one success of a set-up task has created.
-   *
-   * @param run the run in which the task succeeded
-   */
+  /** What the set-up task created when it succeeded in {@code run}. */
   public record Resource(RunId run, String setUp) {}
 
   private Teardowns() {}

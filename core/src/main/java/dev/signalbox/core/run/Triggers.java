@@ -35,7 +35,6 @@ public final class Triggers {
     record Fail(String why) implements Verdict {}
   }
 
-  /** The maximum length of a condition quoted in a message. */
   private static final int CONDITION_CHARS_MAX = 200;
 
   private static final String NOTHING_TO_TEAR_DOWN = "there is nothing to tear down";
@@ -185,10 +184,7 @@ public final class Triggers {
     return skip == null ? ended(run, task, rule) : skip;
   }
 
-  /**
-   * Applies the trigger rules. A task is skipped only after all dependencies have ended, so that
-   * the reason does not depend on the order in which they end.
-   */
+  /** Skips a task only after all dependencies end, so the reason is the same in any order. */
   private static Verdict byResults(Run run, int task) {
     TaskSpec spec = run.taskSpec(task);
     boolean waits = waitsForAnother(run, task);

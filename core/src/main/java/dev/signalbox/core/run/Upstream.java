@@ -59,7 +59,6 @@ public final class Upstream {
     };
   }
 
-  /** Whether the task was skipped because of a failure. */
   public static boolean isBlocked(Run run, int task) {
     return result(run, task) == Result.BLOCKED;
   }
@@ -106,9 +105,7 @@ public final class Upstream {
     return !run.task(task).absorbsFailures();
   }
 
-  /**
-   * Whether the results satisfy the rule. PENDING is allowed only if {@code rule.startsEarly()}.
-   */
+  /** The results may contain PENDING only if {@code rule.startsEarly()}. */
   static boolean satisfies(TriggerRule rule, Set<Result> results) {
     boolean blocks = results.contains(Result.FAILED) || results.contains(Result.BLOCKED);
     boolean succeeded = results.contains(Result.SUCCEEDED);

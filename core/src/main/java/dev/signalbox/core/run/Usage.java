@@ -4,11 +4,8 @@ import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
 
 /**
- * What an attempt has used. A figure of 0 was not measured.
- *
- * @param peakMemoryBytes the most memory that its processes held at one time
- * @param cpuMs their user and system time
- * @param outOfMemory it was ended for lack of memory
+ * What an attempt's processes have used. A figure of 0 was not measured.
+ * @param cpuMs user and system time
  */
 public record Usage(long peakMemoryBytes, long cpuMs, boolean outOfMemory) {
   public static final Usage NONE = new Usage(0, 0, false);

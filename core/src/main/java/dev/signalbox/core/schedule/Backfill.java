@@ -10,16 +10,12 @@ import java.util.stream.Stream;
 
 /**
  * The progress of a request to run a job for past scheduled times (ticks). Immutable.
- *
  * @param number starts at 1
- * @param message explains the phase to users
  * @param count the number of ticks
  * @param begun the number of ticks whose run has started
- * @param live the runs in progress
  * @param failures the number of unsuccessful runs that were not repaired
  * @param failed the most recent of those runs
- * @param beganMs when it was requested
- * @param endedMs when it ended, or 0
+ * @param endedMs 0 until it ends
  */
 public record Backfill(
     long number,
@@ -127,7 +123,6 @@ public record Backfill(
     return with(phase, message, begun + 1, all);
   }
 
-  /** Records that one of the backfill's runs has ended. */
   Backfill ended(long run, boolean succeeded, long nowMs) {
     List<Ran> left = live.stream().filter(ran -> ran.run() != run).toList();
     Backfill after = with(phase, message, begun, left);

@@ -71,11 +71,7 @@ public final class BackfillCodec {
     out.varint(backfill.beganMs()).varint(backfill.endedMs());
   }
 
-  /**
-   * Reads a backfill.
-   *
-   * @throws MalformedException if the bytes are invalid
-   */
+  /** Throws {@link MalformedException} if the bytes are invalid. */
   public static Backfill read(ByteReader in) {
     try {
       long number = in.varint();

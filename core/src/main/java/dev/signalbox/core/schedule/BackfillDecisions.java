@@ -212,10 +212,7 @@ public final class BackfillDecisions {
     return true;
   }
 
-  /**
-   * The job's current spec, but with the {@link JobRules} version that the job had when the
-   * backfill began, so that all runs of the backfill have the same semantics.
-   */
+  /** The job's current spec with the backfill's rules version, so that all its runs agree. */
   private static JobSpec specOf(BackfillOrder order, RegisteredJob job) {
     boolean old = order.rules() == JobRules.V0_4;
     return old == (job.rules() == JobRules.V0_4)
@@ -234,11 +231,7 @@ public final class BackfillDecisions {
         && waitsFor(state, backfill, _ -> true).isEmpty();
   }
 
-  /**
-   * Describes what the backfill's next run waits for; empty if nothing blocks it.
-   *
-   * @param visible the jobs that the caller may see; the text names no others
-   */
+  /** Describes what blocks the backfill's next run, naming only {@code visible} jobs. */
   public static Optional<String> waitsFor(
       ScheduleView state, Backfill backfill, Predicate<String> visible) {
     Tick tick = backfill.next().orElse(null);

@@ -10,14 +10,11 @@ import java.util.TreeMap;
 
 /**
  * A request to run a job for past scheduled times (ticks).
- *
  * @param requestId makes the request idempotent
- * @param queue the queue for the runs; empty for the job's own
+ * @param queue empty for the job's own
  * @param atMost the maximum number of concurrent runs
- * @param continuesOnFailure whether to continue after a run fails
  * @param ticks in execution order; cleared when the backfill ends
  * @param startedBy the authenticated caller; empty if there was none
- * @param params the parameters of every run
  * @param triggers whether its dataset updates start other jobs
  * @param ignoresInputs whether its runs start without waiting for other jobs and datasets
  * @param rules the job's rules version when the backfill began

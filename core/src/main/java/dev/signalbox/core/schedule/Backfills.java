@@ -16,7 +16,6 @@ public final class Backfills {
   /** The maximum number of active backfills. Further ones are rejected. */
   public static final int LIVE_MAX = 100;
 
-  /** The number of ended backfills to retain. */
   private static final int ENDED_MAX = 100;
 
   private final NavigableMap<Long, Backfill> byNumber;
@@ -57,9 +56,8 @@ public final class Backfills {
   }
 
   /**
-   * Describes the upstream backfill run that a downstream job still waits for.
-   *
-   * @param sinceMs backfills that failed before this time are ignored
+   * Describes the upstream backfill run that a downstream job still waits for. Ignores backfills
+   * that failed before {@code sinceMs}.
    */
   public Optional<String> lacks(String upstream, Dependency downstream, long sinceMs) {
     return all().stream()

@@ -75,10 +75,7 @@ public record Plan(
     undone = List.copyOf(undone);
   }
 
-  /**
-   * The plan of a new schedule. It includes past times only if the schedule has a start time and
-   * catches up on all missed times.
-   */
+  /** A new plan has past times only if the schedule has a start time and catches up on all. */
   public static Plan begin(String job, Schedule schedule, boolean paused, long nowMs) {
     boolean fromStart = schedule.catchUp() == Schedule.CatchUp.ALL && schedule.startMs() > 0;
     long from = fromStart ? schedule.startMs() - 1 : Math.max(nowMs, schedule.startMs() - 1);
@@ -122,11 +119,7 @@ public record Plan(
     };
   }
 
-  /**
-   * Decides whether the next scheduled time runs, assuming that nothing else blocks it.
-   *
-   * @param isLastRunLive whether the previous scheduled run is still live
-   */
+  /** Decides whether the next scheduled time runs, assuming that nothing else blocks it. */
   public Verdict next(long clockMs, boolean isLastRunLive) {
     long nowMs = clockMs - delayMs();
     if (paused || ticks.isEmpty() || ticks.getFirst().timeMs() > nowMs) {
@@ -215,7 +208,6 @@ public record Plan(
         resumedMs);
   }
 
-  /** Appends an item, and keeps only the last {@code countMax}. */
   private static <T> List<T> last(List<T> all, T next, int countMax) {
     List<T> more = new ArrayList<>(all);
     more.add(next);

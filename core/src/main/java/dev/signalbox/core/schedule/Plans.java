@@ -31,7 +31,7 @@ public final class Plans {
     }
   }
 
-  private static final TreeSet<String> NOBODY = new TreeSet<>();
+  private static final TreeSet<String> NO_DEPENDENTS = new TreeSet<>();
 
   private final TreeMap<String, Plan> plans = new TreeMap<>();
   private final TreeMap<Due, Plan> due = new TreeMap<>();
@@ -45,10 +45,8 @@ public final class Plans {
   private final Supplier<ScheduleRules> rules;
 
   /**
-   * Creates an empty set of plans.
-   *
-   * @param lives whether the run with this number is live
-   * @param datasetLacks describes the data that a dataset is missing for a scheduled time
+   * {@code lives} tells whether the run with a number is live. {@code datasetLacks} describes the
+   * data that a dataset is missing for a scheduled time.
    */
   public Plans(
       LongPredicate lives,
@@ -103,10 +101,7 @@ public final class Plans {
     return due(nowMs, countMax, _ -> 0);
   }
 
-  /**
-   * Up to {@code countMax} plans whose next run is due. Plans whose {@code heldUntilMs} is in the
-   * future are filtered out before the limit applies, so that they cannot starve the others.
-   */
+  /** Filters out postponed plans before the limit applies, so they cannot starve the others. */
   public List<Plan> due(long nowMs, int countMax, ToLongFunction<Plan> heldUntilMs) {
     return due.entrySet().stream()
         .takeWhile(next -> next.getKey().timeMs() <= nowMs)
@@ -116,7 +111,6 @@ public final class Plans {
         .toList();
   }
 
-  /** Up to {@code countMax} plans that need more scheduled times computed. */
   public List<Plan> needsTicks(int countMax) {
     return needsTicks.stream().limit(countMax).map(plans::get).toList();
   }
@@ -127,7 +121,7 @@ public final class Plans {
 
   /** The scheduled jobs that wait for this job, by listing it under {@code after}. */
   public Set<String> followersOf(String job) {
-    return Collections.unmodifiableSet(dependents.getOrDefault(job, NOBODY));
+    return Collections.unmodifiableSet(dependents.getOrDefault(job, NO_DEPENDENTS));
   }
 
   public Delay delay(String job, long clockMs) {
@@ -231,12 +225,10 @@ public final class Plans {
     relistFollowers(DatasetGraph.DATASET + dataset);
   }
 
-  /** Adjusts all plans after the wall clock was set back. */
   public void setBack(long nowMs) {
     List.copyOf(plans.values()).forEach(plan -> put(plan.setBack(nowMs)));
   }
 
-  /** Records that the job's next scheduled run is waiting to start. */
   public void waits(String job, long deadlineMs) {
     get(job).ifPresent(plan -> put(plan.waiting(deadlineMs)));
   }
@@ -291,7 +283,7 @@ public final class Plans {
 
   private void enlist(Plan plan) {
     for (String other : upstream(plan)) {
-      dependents.computeIfAbsent(other, any -> new TreeSet<>()).add(plan.job());
+      dependents.computeIfAbsent(other, _ -> new TreeSet<>()).add(plan.job());
     }
     if (plan.needsTicks()) {
       needsTicks.add(plan.job());
@@ -343,7 +335,7 @@ public final class Plans {
 
   /** Re-evaluates the plans that depend on this job, which may now be unblocked. */
   private void relistFollowers(String job) {
-    for (String follower : dependents.getOrDefault(job, NOBODY)) {
+    for (String follower : dependents.getOrDefault(job, NO_DEPENDENTS)) {
       get(follower)
           .ifPresent(
               plan -> {

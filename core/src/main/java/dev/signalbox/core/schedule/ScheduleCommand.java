@@ -41,7 +41,6 @@ public sealed interface ScheduleCommand extends Command {
     }
   }
 
-  /** Runs a job's past scheduled times. */
   record BeginBackfill(BackfillOrder order) implements ScheduleCommand {
     private static final int TAG = 18;
 

@@ -62,19 +62,13 @@ public final class ScheduleDecisions {
     }
   }
 
-  /**
-   * Until when the plan needs no processing: the deadline of its next run if that run waits for the
-   * namespace's quota, or else 0.
-   */
+  /** A plan that waits for quota needs no processing until its deadline; others give 0. */
   public static long heldUntilMs(ScheduleView state, Plan plan) {
     boolean held = plan.waits() && lacksQuota(state, plan).isPresent();
     return held ? plan.waiting().deadlineMs() : 0;
   }
 
-  /**
-   * Describes the namespace quota that blocks the next scheduled run. Empty if there is room, or if
-   * the run can make room by cancelling an older run of the job.
-   */
+  /** Describes the quota that blocks the next run, unless cancelling an older run makes room. */
   private static Optional<String> lacksQuota(ScheduleView state, Plan plan) {
     Optional<String> lack = state.readyQueues().quotas().lacksForRun(plan.job());
     if (lack.isEmpty() || !state.admissionRules().replacesAtQuota()) {
@@ -214,10 +208,7 @@ public final class ScheduleDecisions {
         Origin.ofVersion(job.latest().number()));
   }
 
-  /**
-   * Records that the next scheduled run is waiting or late. The job's deadline applies even though
-   * the run has not been created yet.
-   */
+  /** The job's deadline applies to a waiting scheduled run, although it does not exist yet. */
   private static void markWaiting(
       Step<? extends ScheduleView> step, Plan plan, RegisteredJob job, String lack) {
     Tick tick = plan.ticks().getFirst();

@@ -17,7 +17,6 @@ public class ScheduleRules {
         tick, schedule.window().model() == Window.Model.CALENDAR && Dependency.hasWindow(tick));
   }
 
-  /** Creates the entry that tracks a scheduled run until it succeeds. */
   public Plan.Undone undone(Tick tick, long run) {
     return new Plan.Undone(tick.timeMs(), run, tick.fromMs(), tick.toMs());
   }

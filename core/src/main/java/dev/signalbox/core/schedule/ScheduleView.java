@@ -32,10 +32,7 @@ public interface ScheduleView extends SubmissionView {
   /** A live run that a dataset update has started for the data interval of {@code tick}. */
   Optional<Long> triggeredRunFor(String job, Tick tick);
 
-  /**
-   * Returns an error message if the data interval of {@code tick} starts before the earliest
-   * interval that the dataset covers.
-   */
+  /** An error message if the tick's interval starts before the dataset's earliest interval. */
   Optional<String> tooEarly(String dataset, Tick tick);
 
   ScheduleRules scheduleRules();

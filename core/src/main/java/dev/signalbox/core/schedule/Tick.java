@@ -7,14 +7,8 @@ import java.time.format.DateTimeFormatter;
 import java.util.TreeMap;
 
 /**
- * One scheduled time, and the data interval that its run processes.
- *
- * @param timeMs when it is due, in epoch milliseconds
- * @param fromMs the start of the interval
- * @param toMs the end of the interval, exclusive
- * @param offsetSeconds the time zone's UTC offset at {@code timeMs}
- * @param fromOffset the offset at {@code fromMs}
- * @param toOffset the offset at {@code toMs}
+ * One scheduled time, and the data interval that its run processes, in epoch milliseconds. The
+ * interval's end is exclusive. Each of the three times has its UTC offset, in seconds.
  */
 public record Tick(
     long timeMs, long fromMs, long toMs, int offsetSeconds, int fromOffset, int toOffset) {
@@ -35,7 +29,6 @@ public record Tick(
     return Math.max(toMs, timeMs);
   }
 
-  /** The run parameters with the scheduled time and its data interval. */
   public TreeMap<String, String> params() {
     TreeMap<String, String> params = new TreeMap<>();
     params.put("tick", text());

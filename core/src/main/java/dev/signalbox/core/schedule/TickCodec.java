@@ -13,10 +13,7 @@ public final class TickCodec {
   /** Marks that three UTC offsets follow. No real offset is this large. */
   private static final int SEVERAL_OFFSETS = 1_000_000;
 
-  /**
-   * Written in place of the boolean (0 or 1) that says whether the next scheduled run waits for
-   * other jobs. It means that the run waits, and that its deadline follows.
-   */
+  /** Replaces the boolean "the next run waits" (0 or 1) if it waits and a deadline follows. */
   private static final int WAITS_UNTIL = 2;
 
   private static final TaggedFields.Schema FIELDS = new TaggedFields.Schema();
@@ -48,11 +45,7 @@ public final class TickCodec {
   }
 
   public static List<Tick> read(ByteReader in) {
-    List<Tick> ticks = new ArrayList<>();
-    for (int count = in.count(in.remaining()); count > 0; count--) {
-      ticks.add(readOne(in));
-    }
-    return ticks;
+    return in.list(TickCodec::readOne);
   }
 
   private static Tick readOne(ByteReader in) {
@@ -67,11 +60,7 @@ public final class TickCodec {
 
   /** Reads the old format, in which every interval ends at its scheduled time. */
   public static List<Tick> readWithoutEnds(ByteReader in) {
-    List<Tick> ticks = new ArrayList<>();
-    for (int count = in.count(in.remaining()); count > 0; count--) {
-      ticks.add(new Tick(in.varint(), in.varint(), in.zigzagInt()));
-    }
-    return ticks;
+    return in.list(from -> new Tick(from.varint(), from.varint(), from.zigzagInt()));
   }
 
   /** Writes the plan's fields that cannot be derived from its job. */
@@ -111,10 +100,7 @@ public final class TickCodec {
     long knownMs = in.varint();
     long lastRun = in.varint();
     List<Tick> ticks = old ? readWithoutEnds(in) : read(in);
-    List<Long> ran = new ArrayList<>();
-    for (int count = in.count(in.remaining()); count > 0; count--) {
-      ran.add(in.varint());
-    }
+    List<Long> ran = in.list(ByteReader::varint);
     if (ran.size() % 2 != 0) {
       // "ran" must hold (first, last) pairs, but the old format stored single times. Complete the
       // last pair by repeating its time.

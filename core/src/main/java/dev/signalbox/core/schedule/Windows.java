@@ -22,18 +22,13 @@ public final class Windows {
   /** A data interval. The end is exclusive. */
   public record Interval(ZonedDateTime from, ZonedDateTime to) {}
 
-  /**
-   * The data interval that a run processes.
-   *
-   * @param due the scheduled time, in the schedule's time zone
-   * @throws IllegalArgumentException if the window is between ticks, which are not known here
-   */
+  /** The data interval for the scheduled time {@code due}, in the schedule's time zone. */
   public static Interval of(Window window, ZonedDateTime due) {
     return switch (window.model()) {
       case TICKS -> throw new IllegalArgumentException("a window between ticks");
       case CALENDAR -> between(window, due);
       case OPTIMUS_2 -> between(window, due.withZoneSameInstant(ZoneOffset.UTC));
-      case OPTIMUS_1 -> first(window, due.withZoneSameInstant(ZoneOffset.UTC));
+      case OPTIMUS_1 -> ofOptimus1(window, due.withZoneSameInstant(ZoneOffset.UTC));
     };
   }
 
@@ -65,7 +60,7 @@ public final class Windows {
    * Computes a window of Optimus's version 1. A weekly window ends on the next Sunday. A monthly
    * window spans the first to the last day.
    */
-  private static Interval first(Window window, ZonedDateTime due) {
+  private static Interval ofOptimus1(Window window, ZonedDateTime due) {
     if (window.truncate() != Unit.MONTH) {
       ZonedDateTime end =
           window.truncate() == Unit.WEEK

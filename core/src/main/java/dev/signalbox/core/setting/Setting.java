@@ -7,11 +7,7 @@ import java.util.function.Function;
 
 /** An immutable entry of the {@link Settings}. Its kind and key identify it. */
 public interface Setting {
-  /**
-   * A type of setting. The {@link SettingCodec} must know it.
-   *
-   * @param tag stored, and never reused
-   */
+  /** A type of setting, known to {@link SettingCodec}. Its tag is stored, and never reused. */
   record Kind<T extends Setting>(int tag, Class<T> type, Function<ByteReader, T> read) {}
 
   Kind<?> kind();
@@ -28,10 +24,7 @@ public interface Setting {
     return StateBudget.CLUSTER;
   }
 
-  /**
-   * The wall time at which this setting expires. An expired setting is removed the next time that
-   * any setting changes.
-   */
+  /** The wall time after which the next change of any setting removes this one. */
   default long obsoleteMs() {
     return Long.MAX_VALUE;
   }

@@ -43,17 +43,11 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A log entry: a batch of commands with a timestamp.
- *
- * @param timeMs the leader's wall time, in epoch milliseconds
- * @param commands in the order they are applied
- */
+/** A log entry: commands in order, and the leader's wall time in epoch milliseconds. */
 public record Entry(long timeMs, List<Command> commands) {
   private static final int VERSION = 1;
   private static final int COMMANDS_MAX = 1_000_000;
 
-  /** Reads settings of every kind. */
   public static final SettingCodec SETTINGS =
       new SettingCodec(
           Authority.KIND,
@@ -111,11 +105,7 @@ public record Entry(long timeMs, List<Command> commands) {
     return out.toByteArray();
   }
 
-  /**
-   * Reads what {@link #encode(Command)} wrote.
-   *
-   * @throws MalformedException if the bytes are invalid or from a newer version
-   */
+  /** Reads what {@link #encode(Command)} wrote. Fails like {@link #decode}. */
   public static Command decodeCommand(byte[] bytes) {
     return decode(join(0, List.of(bytes))).commands().getFirst();
   }
@@ -155,11 +145,7 @@ public record Entry(long timeMs, List<Command> commands) {
     return in.varint();
   }
 
-  /**
-   * Reads an entry.
-   *
-   * @throws MalformedException if the bytes are invalid or from a newer version
-   */
+  /** Throws {@link MalformedException} if the bytes are invalid or from a newer version. */
   public static Entry decode(byte[] bytes) {
     ByteReader in = new ByteReader(bytes);
     int version = in.u8();

@@ -7,10 +7,7 @@ import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.run.Run;
 import java.util.List;
 
-/**
- * Makes existing jobs, runs and backfills keep their old semantics when a cluster upgrades from
- * feature level 4 or lower to 6 or higher.
- */
+/** Keeps the semantics of existing work in an upgrade from feature level 4 or less to 6 or more. */
 final class ExistingRules {
   private ExistingRules() {}
 

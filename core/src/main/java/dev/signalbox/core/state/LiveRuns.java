@@ -14,10 +14,7 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Supplier;
 
-/**
- * The live runs by number, and the accounting of their memory. Any thread may read the runs, which
- * are immutable values in a concurrent map.
- */
+/** The live runs by number, and the accounting of their memory. Any thread may read the runs. */
 final class LiveRuns {
   private final ConcurrentSkipListMap<Long, Run> byNumber = new ConcurrentSkipListMap<>();
 

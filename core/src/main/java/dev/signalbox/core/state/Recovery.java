@@ -55,7 +55,7 @@ public final class Recovery {
     return restart(state, recorded, List.of());
   }
 
-  /** As {@link #restart}, but first cancels all live runs, without their clean-up tasks. */
+  /** Cancels live runs without clean-up, and restarts with the same identities and archive. */
   public static List<Run> restartWithoutLiveRuns(State state, Recorded recorded) {
     String why = "cancelled by accept-replay: it may have run before";
     return restart(

@@ -23,12 +23,7 @@ final class RunIndexes {
   private final ReadyQueues readyQueues;
   private final Predicate<Run> held;
 
-  /**
-   * Creates empty indexes.
-   *
-   * @param held tests whether a run must not start yet. Such a run is left out of the ready queues,
-   *     but its timers still fire
-   */
+  /** A {@code held} run is left out of the ready queues, but its timers still fire. */
   RunIndexes(ReadyQueues readyQueues, Predicate<Run> held) {
     this.readyQueues = readyQueues;
     this.held = held;

@@ -134,12 +134,7 @@ public final class State implements AttemptView, LineageView, SettingView {
     return state;
   }
 
-  /**
-   * Applies one command of an entry.
-   *
-   * @param entryIndex the entry's index in the log
-   * @param entryMs the entry's timestamp from the leader; the state's time never decreases
-   */
+  /** Applies one command of a log entry. The state's time never decreases. */
   public Decision apply(long entryIndex, long entryMs, Command command) {
     index = entryIndex;
     timeMs = Math.max(timeMs, entryMs);
@@ -575,7 +570,6 @@ public final class State implements AttemptView, LineageView, SettingView {
     }
   }
 
-  // Accessors for StateMachine and StateCodec.
 
   RunIndexes indexes() {
     return indexes;

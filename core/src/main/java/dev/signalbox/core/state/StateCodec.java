@@ -63,16 +63,10 @@ public final class StateCodec {
    */
   private static final int VERSION_WITHOUT_BUDGET = 9;
 
-  /**
-   * The snapshot format before datasets. It is still written for a state that has none, and so
-   * always at feature level 3.
-   */
+  /** Still written below feature level 5 if the state has no datasets, so always at level 3. */
   private static final int VERSION_WITHOUT_DATASETS = 8;
 
-  /**
-   * The snapshot format written at feature level 2, so that old servers can read it and compare
-   * hashes.
-   */
+  /** Written at feature level 2, so that old servers can read it and compare hashes. */
   private static final int VERSION_WITHOUT_EXTENSIONS = 7;
 
   private static final int VERSION_WITHOUT_ASSETS = 6;
@@ -80,13 +74,11 @@ public final class StateCodec {
   /** The format before secrets, variables and alerts. */
   private static final int VERSION_WITHOUT_VALUES = 5;
 
-  /** The format before schedules recorded skipped times. */
   private static final int VERSION_WITHOUT_SKIPS = 4;
 
   /** The format before backfills. It also has fewer fields of {@link Plan}. */
   private static final int VERSION_WITHOUT_BACKFILLS = 3;
 
-  /** The format before registered jobs. */
   private static final int VERSION_WITHOUT_JOBS = 2;
 
   /** The format that stores request ids and body hashes as strings in one list. */
@@ -94,14 +86,11 @@ public final class StateCodec {
 
   private StateCodec() {}
 
-  /**
-   * A copy of a state that is cheap to take and may be written later, by another thread: runs are
-   * immutable, so it holds them and copies only the list.
-   */
+  /** A shallow copy of the state's immutable values, which another thread may write later. */
   public static final class Copy {
     private final int version;
     private final FeatureLevel level;
-    private final byte[] small;
+    private final byte[] head;
     private final JobRegistry jobs;
     private final List<Plan> plans;
     private final Backfills backfills;
@@ -124,7 +113,7 @@ public final class StateCodec {
                   : datasets.isEmpty() ? VERSION_WITHOUT_DATASETS : VERSION_WITHOUT_BUDGET;
       taskStates = new ArrayList<>(state.taskStates().all());
       notes = state.notes().all().toList();
-      small = SnapshotHead.write(state, version > VERSION_WITHOUT_EXTENSIONS);
+      head = SnapshotHead.write(state, version > VERSION_WITHOUT_EXTENSIONS);
       jobs = state.jobs();
       plans = List.copyOf(state.plans().all());
       backfills = state.backfills();
@@ -144,27 +133,12 @@ public final class StateCodec {
     public void write(OutputStream stream) throws IOException {
       DataOutputStream out = new DataOutputStream(stream);
       out.writeInt(version);
-      block(small, small.length, out);
+      block(head, head.length, out);
       ByteWriter writer = new ByteWriter(1024);
       writeAssets(writer, out);
-      for (RegisteredJob job : jobs.all()) {
-        writer.clear();
-        JobCodec.write(job.withAssets(Assets::reference), writer);
-        block(writer.array(), writer.size(), out);
-      }
-      out.writeInt(0);
-      for (Run run : runs) {
-        writer.clear();
-        RunCodec.write(run.withAssets(Assets::reference), writer);
-        block(writer.array(), writer.size(), out);
-      }
-      out.writeInt(0);
-      for (Plan plan : plans) {
-        writer.clear();
-        TickCodec.write(plan, writer.string(plan.job()));
-        block(writer.array(), writer.size(), out);
-      }
-      out.writeInt(0);
+      writeEach(jobs.all(), (job, to) -> JobCodec.write(job.withAssets(Assets::reference), to), writer, out);
+      writeEach(runs, (run, to) -> RunCodec.write(run.withAssets(Assets::reference), to), writer, out);
+      writeEach(plans, (plan, to) -> TickCodec.write(plan, to.string(plan.job())), writer, out);
       writeEach(backfills.all(), BackfillCodec::write, writer, out);
       for (SharedValue value : values.all()) {
         writer.clear();
@@ -173,7 +147,7 @@ public final class StateCodec {
         block(writer.array(), writer.size(), out);
       }
       out.writeInt(0);
-      writeAlerts(writer, out);
+      writeEach(alerts.outboxes(), AlertCodec::write, writer, out); writeEach(alerts.failing(), AlertCodec::write, writer, out);
       writeDatasets(writer, out);
       writeRequests(writer, out);
       if (version > VERSION_WITHOUT_BUDGET) {
@@ -221,12 +195,7 @@ public final class StateCodec {
       jobs.all().forEach(job -> job.withAssets(found));
       runs.forEach(run -> run.withAssets(found));
       all.remove(Assets.NONE.id());
-      for (Assets assets : all.values()) {
-        writer.clear();
-        assets.write(writer);
-        block(writer.array(), writer.size(), out);
-      }
-      out.writeInt(0);
+      writeEach(all.values(), (assets, to) -> assets.write(to), writer, out);
     }
 
     private void writeDatasets(ByteWriter writer, DataOutputStream out) throws IOException {
@@ -241,10 +210,7 @@ public final class StateCodec {
       }
     }
 
-    private void writeAlerts(ByteWriter writer, DataOutputStream out) throws IOException {
-      writeEach(alerts.outboxes(), AlertCodec::write, writer, out);
-      writeEach(alerts.failing(), AlertCodec::write, writer, out);
-    }
+    
   }
 
   public static Copy copy(State state) {
@@ -252,30 +218,24 @@ public final class StateCodec {
   }
 
   /**
-   * Reads a state.
-   *
-   * @throws MalformedException if the bytes are invalid or from a newer version
-   * @throws IOException if the stream is truncated or unreadable
+   * Throws {@link MalformedException} if the bytes are invalid or from a newer version, and {@link
+   * IOException} if the stream is truncated.
    */
   public static State read(InputStream stream) throws IOException {
     return read(stream, FeatureLevel.L2);
   }
 
-  /**
-   * Reads a state.
-   *
-   * @param first the level at which the log starts. Snapshots of levels 1 and 2 do not record it.
-   */
+  /** {@code first} is the log's initial level, which snapshots of levels 1 and 2 lack. */
   public static State read(InputStream stream, FeatureLevel first) throws IOException {
     DataInputStream in = new DataInputStream(stream);
     int version = in.readInt();
     if (version < VERSION_WITH_TEXTS || version > VERSION) {
       throw new MalformedException("a snapshot of version " + version);
     }
-    ByteReader small = new ByteReader(block(in));
+    ByteReader head = new ByteReader(block(in));
     FeatureLevel implied = version == VERSION_WITH_TEXTS ? first : FeatureLevel.L2;
-    State state = SnapshotHead.readExtensions(small, implied);
-    List<QueueEvent.QueueConfigured> queues = SnapshotHead.read(small, state);
+    State state = SnapshotHead.readExtensions(head, implied);
+    List<QueueEvent.QueueConfigured> queues = SnapshotHead.read(head, state);
     UnaryOperator<Assets> known = version > VERSION_WITHOUT_ASSETS ? readAssets(in) : part -> part;
     if (version > VERSION_WITHOUT_JOBS) {
       readJobs(in, state, known);
@@ -322,9 +282,7 @@ public final class StateCodec {
   private static void readRequests(DataInputStream in, State state, int version)
       throws IOException {
     if (version == VERSION_WITH_TEXTS) {
-      for (byte[] bytes = block(in); bytes.length > 0; bytes = block(in)) {
-        readRequestOfTexts(new ByteReader(bytes), state);
-      }
+      readEach(in, each -> readRequestOfTexts(each, state));
       return;
     }
     for (RequestRing ring : state.requests().rings()) {

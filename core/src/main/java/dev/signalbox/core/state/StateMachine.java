@@ -117,9 +117,7 @@ final class StateMachine {
     Requests.expire(step);
   }
 
-  /**
-   * When a timer, schedule, backfill or alert is next due, on the clock of the log's timestamps.
-   */
+  /** When a timer, schedule, backfill or alert is next due, on the clock of log timestamps. */
   static OptionalLong nextDueMs(State state) {
     if (DatasetTriggers.anyDue(state)
         || state.backfills().live().stream()

@@ -19,15 +19,11 @@ import java.util.stream.Stream;
  * wait, and do not count toward rejection or replacement, because they cover different times.
  */
 public final class JobLimits {
-  /**
-   * The most older runs that one new run cancels. A job can have more only if they were submitted
-   * before it got its concurrency limit.
-   */
+  /** The most runs that one new run cancels. More exist only if they predate the job's limit. */
   private static final int REPLACED_MAX = 1_000;
 
   private JobLimits() {}
 
-  /** Whether the job's concurrency limit rejects the submission. */
   public static boolean rejects(SubmissionView state, Submission next) {
     RunLimits limits = next.spec().limits();
     return limits.whenFull() == WhenFull.REFUSE
@@ -79,10 +75,7 @@ public final class JobLimits {
     }
   }
 
-  /**
-   * Cancels a run in favour of a newer one. It will not be retried, so its scheduled time counts as
-   * skipped.
-   */
+  /** Cancels a run for a newer one. It is not retried, so its scheduled time is skipped. */
   public static void replace(Step<? extends SubmissionView> step, RunId id, String why) {
     Submission old = step.state().run(id).orElseThrow().submission();
     if (old.cause() == Cause.SCHEDULE && step.state().admissionRules().skipsReplacedTicks()) {

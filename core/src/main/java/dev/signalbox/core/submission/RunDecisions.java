@@ -118,8 +118,8 @@ public final class RunDecisions {
       return Step.rejected(Reason.UNKNOWN_RUN, cancel.run().toString());
     }
     StopCause before = run.get().stop();
-    boolean harder = cancel.cause() == StopCause.AT_ONCE && before != StopCause.AT_ONCE;
-    if (!before.requested() || harder) {
+    boolean escalates = cancel.cause() == StopCause.AT_ONCE && before != StopCause.AT_ONCE;
+    if (!before.requested() || escalates) {
       step.rulesOf(cancel.run()).stop(cancel.cause(), cancel.message());
     }
     return step.accepted(cancel.run());

@@ -18,10 +18,7 @@ import java.util.stream.Stream;
  *     retains request ids
  */
 public record TaskEvent(String event, String id, Map<String, String> fields) {
-  /**
-   * The name of the task output that carries events. A task may send many events, so outputs with
-   * this name followed by an underscore and a suffix count too.
-   */
+  /** The task output that carries events. Further ones add an underscore and a suffix. */
   public static final String OUTPUT = "signalbox_event";
 
   private static final List<String> KEYS = List.of("event", "id", "fields");

@@ -26,12 +26,7 @@ public final class TaskStates {
 
   private static final long ENTRY_BYTES = 150;
 
-  /**
-   * The values that one task keeps between runs.
-   *
-   * @param values empty to delete the entry
-   * @param author the run or user that last changed the values
-   */
+  /** One task's values; none deletes the entry. The author is the last run or user to write. */
   public record Stored(StateKey key, Values values, String author, long timeMs) {
     /** The run that last changed the values; empty if a user did. */
     public Optional<RunId> run() {
@@ -100,7 +95,6 @@ public final class TaskStates {
     return StateKey.withFormer(run, task).stream().flatMap(key -> find(key).stream()).findFirst();
   }
 
-  /** The entries whose job names start with the prefix. */
   List<Stored> withPrefix(String prefix) {
     return all.tailMap(new StateKey(prefix, "")).values().stream()
         .takeWhile(each -> each.key().job().startsWith(prefix))

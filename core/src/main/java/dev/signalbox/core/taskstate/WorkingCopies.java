@@ -38,9 +38,7 @@ public final class WorkingCopies {
     return Optional.of(new StateKey(key.job() + owner, key.task()));
   }
 
-  /**
-   * Whether a run with its own copy of the stored values may also write them to the job's entry.
-   */
+  /** Whether a run with its own copy of the values may also write them to the job's entry. */
   static boolean mayPublish(TaskStates states, Run run, int task, Values next) {
     StateKey key = StateKey.of(run, task);
     Carryover carryover = RunMetadata.of(run).carryover();

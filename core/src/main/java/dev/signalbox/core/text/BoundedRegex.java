@@ -42,9 +42,8 @@ public final class BoundedRegex {
   }
 
   /**
-   * Whether the whole text matches. A match that needs too many steps fails.
-   *
-   * @throws IllegalArgumentException if the expression is not valid
+   * Whether the whole text matches. A match that needs too many steps fails. Throws {@link
+   * IllegalArgumentException} for an invalid expression.
    */
   public static boolean matches(String regex, String text) {
     require(regex.length() <= CHARS_MAX);

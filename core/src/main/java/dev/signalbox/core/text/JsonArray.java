@@ -70,9 +70,7 @@ public final class JsonArray {
     }
   }
 
-  /**
-   * Rewrites a JSON array or object without spaces and with sorted keys. Other text is unchanged.
-   */
+  /** Rewrites a JSON array or object without spaces and with sorted keys. Other text stays. */
   public static String canonical(String text) {
     Map<String, String> fields = fields(text).orElse(null);
     if (fields == null) {

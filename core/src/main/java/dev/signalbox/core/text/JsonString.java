@@ -11,7 +11,6 @@ public final class JsonString {
   public static void quote(String text, StringBuilder json) {
     json.append('"');
     if (isPlain(text)) {
-      // Fast path: most strings need no escaping and can be copied whole.
       json.append(text);
     } else {
       text.chars().forEach(c -> append((char) c, json));

@@ -27,7 +27,6 @@ public record Timer(long timeMs, long run, int task, Kind kind) implements Compa
     LATE
   }
 
-  /** All timers of a run. */
   public static void of(Run run, Consumer<Timer> each) {
     long lateMs = Lateness.dueMs(run);
     if (lateMs != Lateness.NEVER) {

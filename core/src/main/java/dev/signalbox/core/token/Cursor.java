@@ -56,10 +56,8 @@ public record Cursor(int changes, int turn, List<Position> positions, List<Deliv
   }
 
   /**
-   * Counts the responses that a client got from a pod's output.
-   *
-   * @param total how many were delivered
-   * @param repeated how many to skip, because a new attempt rereads the pod's output from its start
+   * How many responses a client got from a pod's output, and how many of them to skip because a new
+   * attempt rereads that output from its start.
    */
   public record Count(long total, long repeated) {
     public static final Count ZERO = new Count(0, 0);

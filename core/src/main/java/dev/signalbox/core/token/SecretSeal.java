@@ -70,11 +70,7 @@ public final class SecretSeal {
     this.keys = keys;
   }
 
-  /**
-   * Uses a fixed key that is never rotated.
-   *
-   * @param key the cluster key, from which separate keys are derived for this use
-   */
+  /** Derives its keys from this cluster key, which is never rotated. */
   public SecretSeal(byte[] key) {
     this(new Fixed(key));
   }
@@ -84,7 +80,6 @@ public final class SecretSeal {
     return new SecretSeal(new Derived(keys, use));
   }
 
-  /** The generation of the key that has encrypted a text. */
   public static int generation(String sealed) {
     Matcher found = GENERATION.matcher(sealed);
     return found.lookingAt() ? Integer.parseInt(found.group(1)) : 0;
@@ -100,11 +95,7 @@ public final class SecretSeal {
     return colon < 0 ? "" : sealed.substring(PREFIX.length(), colon);
   }
 
-  /**
-   * Encrypts a secret.
-   *
-   * @param label authenticated but not encrypted; must not contain a colon
-   */
+  /** The label is authenticated but not encrypted, and must not contain a colon. */
   public String seal(String label, String secret) {
     int generation = keys.newest();
     byte[] key = keys.of(generation).orElseThrow();
@@ -112,9 +103,9 @@ public final class SecretSeal {
     byte[] nonceKey = mac(key, "signalbox seal nonce\0");
     byte[] nonce = Arrays.copyOf(mac(nonceKey, label + ":" + secret), NONCE_BYTES);
     try {
-      byte[] closed = cipher(key, Cipher.ENCRYPT_MODE, nonce, label).doFinal(plain);
-      byte[] all = Arrays.copyOf(nonce, NONCE_BYTES + closed.length);
-      System.arraycopy(closed, 0, all, NONCE_BYTES, closed.length);
+      byte[] encrypted = cipher(key, Cipher.ENCRYPT_MODE, nonce, label).doFinal(plain);
+      byte[] all = Arrays.copyOf(nonce, NONCE_BYTES + encrypted.length);
+      System.arraycopy(encrypted, 0, all, NONCE_BYTES, encrypted.length);
       return head(label, generation) + Base64.getUrlEncoder().withoutPadding().encodeToString(all);
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("every JDK has AES/GCM", e);

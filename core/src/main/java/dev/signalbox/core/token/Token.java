@@ -25,9 +25,7 @@ public record Token(RunId run, long index, Cursor cursor, long createdMs) {
     this(run, index, cursor, 0);
   }
 
-  /**
-   * A token positioned at the run's start. It has the creation time if the feature level allows.
-   */
+  /** A token at the run's start. It has the creation time if the feature level allows. */
   public static Token start(Run run, FeatureLevel level) {
     long createdMs = level.has(Feature.DATED_TOKENS) ? run.createdMs() : 0;
     return new Token(run.id(), run.index(), Cursor.START, createdMs);
@@ -43,10 +41,7 @@ public record Token(RunId run, long index, Cursor cursor, long createdMs) {
     return new Token(run, index, Cursor.START);
   }
 
-  /**
-   * Whether the token may carry {@link Cursor#delivered}. Servers support that from the same
-   * feature level as {@code createdMs}.
-   */
+  /** {@link Cursor#delivered} needs the same feature level as {@code createdMs}. */
   public boolean holdsDelivered() {
     return createdMs != 0;
   }

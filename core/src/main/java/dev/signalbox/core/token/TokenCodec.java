@@ -52,14 +52,14 @@ public final class TokenCodec {
 
   /** Initialized lazily, because a process's first Mac loads much of the JDK's cryptography. */
   private Mac keyed() {
-    Mac made = keyed;
-    if (made == null) {
-      made = Hashes.hmac(key);
+    Mac mac = keyed;
+    if (mac == null) {
+      mac = Hashes.hmac(key);
       // The prefix separates this use of the key from all others.
-      made.update("signalbox token\0".getBytes(StandardCharsets.US_ASCII));
-      keyed = made;
+      mac.update("signalbox token\0".getBytes(StandardCharsets.US_ASCII));
+      keyed = mac;
     }
-    return made;
+    return mac;
   }
 
   /** Distinguishes tokens from run ids by their prefix. Does not validate the token. */
@@ -168,8 +168,7 @@ public final class TokenCodec {
               new Token(run, index, new Cursor(changes, turn, positions, delivered), createdMs))
           : Optional.empty();
     } catch (MalformedException | IllegalArgumentException e) {
-      // The signature was already verified, so a newer version wrote this token in a format that
-      // this one cannot read. Treat it as invalid.
+      // The signature is valid, so a newer version wrote this token in an unknown format.
       return Optional.empty();
     }
   }

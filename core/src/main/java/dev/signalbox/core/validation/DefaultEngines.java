@@ -10,11 +10,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The engines for tasks without {@code runs-on}. They are replicated, because the state machine
- * starts scheduled and backfill runs.
- *
- * @param cluster the cluster's default, one of {@link Engines#ALL}
- * @param queues the overrides by queue
+ * The engines for tasks without {@code runs-on}: the cluster's, and overrides by queue. They are
+ * replicated, because the state machine starts scheduled and backfill runs.
  */
 public record DefaultEngines(String cluster, Map<String, String> queues) {
   public static final DefaultEngines NONE = new DefaultEngines(Engines.DOCKER, Map.of());
@@ -39,10 +36,7 @@ public record DefaultEngines(String cluster, Map<String, String> queues) {
     return job.withTasks(tasks);
   }
 
-  /**
-   * Assigns the engine to a task that has no {@code runs-on} and would then run in a pod. Tasks
-   * that read client input are left unchanged, because pods cannot receive it.
-   */
+  /** A task that reads client input is left unchanged, because pods cannot receive input. */
   private static TaskSpec on(String engine, TaskSpec task) {
     TaskSpec moved = task.withRunsOn(engine);
     return task.runsOn().isEmpty() && !task.input() && Engines.isInPod(moved) ? moved : task;

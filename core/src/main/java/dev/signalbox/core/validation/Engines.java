@@ -28,8 +28,7 @@ public final class Engines {
 
   /** Whether the task starts a program, as opposed to waiting or grouping other tasks. */
   public static boolean isProgram(TaskSpec task) {
-    // A loop counts as a program, because it carries the container and runs-on labels with which
-    // its items will run.
+    // A loop counts, because it carries the container and runs-on labels of its items.
     return task.action() instanceof Action.Program || task.action() instanceof Action.Loop;
   }
 

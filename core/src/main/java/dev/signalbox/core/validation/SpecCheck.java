@@ -53,11 +53,6 @@ public final class SpecCheck {
   /** The prefix for paths passed to {@link #add}. A full path is built only for a problem. */
   private String at = "";
 
-  /**
-   * Checks a job.
-   *
-   * @param params the values that its parameters have
-   */
   public SpecCheck(JobSpec spec, Map<String, String> params) {
     spec(spec);
     spec.tasks().stream()
@@ -70,12 +65,7 @@ public final class SpecCheck {
     }
   }
 
-  /**
-   * A validation error.
-   *
-   * @param path the location, e.g. {@code tasks.load.needs}
-   * @param message describes the invalid value and what is expected
-   */
+  /** A validation error at a path such as {@code tasks.load.needs}. */
   public record Problem(String path, String message) {
     @Override
     public String toString() {
@@ -279,10 +269,7 @@ public final class SpecCheck {
         "a container has a umask of its own: set it in the script");
   }
 
-  /**
-   * Checks sizes after parameter substitution, which can exceed the OS limit for starting a
-   * process.
-   */
+  /** Parameter substitution can push a task beyond the OS limit for starting a process. */
   private void filled(JobSpec spec, Map<String, String> params) {
     Map<String, Integer> sizes = new TreeMap<>();
     params.forEach((name, value) -> sizes.put(name, Bounds.bytes(value)));
@@ -406,15 +393,14 @@ public final class SpecCheck {
             bytesTotal + " bytes together are more than the " + Bounds.SPEC_BYTES_MAX + " allowed");
   }
 
-  void require(boolean right, String path, String message) {
-    if (!right) {
+  void require(boolean valid, String path, String message) {
+    if (!valid) {
       add(path, message);
     }
   }
 
-  /** Builds the message only if the check fails. */
-  void require(boolean right, String path, Supplier<String> message) {
-    if (!right) {
+  void require(boolean valid, String path, Supplier<String> message) {
+    if (!valid) {
       add(path, message.get());
     }
   }

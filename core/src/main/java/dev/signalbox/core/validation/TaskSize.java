@@ -51,10 +51,7 @@ public final class TaskSize {
         + ofTexts(task.container().mounts());
   }
 
-  /**
-   * The bytes of the task's arguments, environment and directory after substituting values of these
-   * sizes.
-   */
+  /** The bytes of the task's arguments, environment and directory with values of these sizes. */
   static long withValues(TaskSpec task, Map<String, Integer> sizes) {
     List<String> texts = new ArrayList<>(task.env().values());
     texts.add(task.workdir());

@@ -35,12 +35,7 @@ public record Variables(Values values, String problem) {
   /** The total size limit for one run's variables. */
   public static final int BYTES_MAX = 512 * 1024;
 
-  /**
-   * Resolves the variables for a new run of the job.
-   *
-   * @param params the run's other parameters
-   * @param lookup looks up a variable by its full name
-   */
+  /** Resolves the variables for a new run. {@code lookup} takes a variable's full name. */
   public static Variables of(
       JobSpec job,
       Map<String, String> params,
@@ -72,8 +67,8 @@ public record Variables(Values values, String problem) {
     }
     if (bytes > BYTES_MAX) {
       String problem = bytes + " bytes of variables are more than the " + BYTES_MAX + " of a run";
-      return new Variables(Values.NONE, ErrorCode.VARIABLES_TOO_LARGE.message(problem.toString()));
-    }
+      return new Variables(Values.NONE, ErrorCode.VARIABLES_TOO_LARGE.message(problem));
+}
     return checked(job, params, values, !early.isEmpty());
   }
 

@@ -44,7 +44,6 @@ public final class Items {
     return commaSeparated(value);
   }
 
-  /** Splits at commas, strips whitespace, and drops empty items. */
   public static List<String> commaSeparated(String value) {
     return Arrays.stream(value.split(",", -1))
         .map(String::strip)
@@ -52,10 +51,7 @@ public final class Items {
         .toList();
   }
 
-  /**
-   * Rejects a list with an empty item. Dropping the item would hide the mistake, and running it
-   * would turn a path such as {@code a/${each}} into its parent directory.
-   */
+  /** Dropping an empty item would hide a mistake; running it would make "a/${each}" mean "a/". */
   private static List<String> withoutEmpty(List<String> items) throws InvalidListException {
     int empty = items.indexOf("");
     if (empty >= 0) {

@@ -15,7 +15,6 @@ public final class ResultFiles {
 
   private ResultFiles() {}
 
-  /** The paths of the result files that a task output mentions. */
   public static List<String> in(String text) {
     return text.contains(DIRECTORY)
         ? PATH.matcher(text).results().map(path -> path.group()).toList()

@@ -23,10 +23,7 @@ import java.util.Optional;
  */
 public record TimeZoneRules(
     String id, List<ZoneOffsetTransition> changes, List<ZoneOffsetTransitionRule> yearly) {
-  /**
-   * The start of 2000. Earlier clock changes are omitted to save space, because runs store a copy
-   * of these rules.
-   */
+  /** The start of 2000. Earlier changes are omitted, because runs store a copy of the rules. */
   private static final Instant SINCE = Instant.ofEpochSecond(946_684_800);
 
   public TimeZoneRules {

@@ -4,10 +4,7 @@ import dev.signalbox.core.text.JsonArray;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * The value of a parameter, task output or loop item. {@code text} is the plain text of a string,
- * and the JSON of any other value.
- */
+/** A parameter, task output or loop item. {@code text} is plain for a string, and else JSON. */
 public record TypedValue(String text, ValueType type) {
   public static TypedValue untyped(String text) {
     return new TypedValue(text, ValueType.UNKNOWN);
@@ -26,7 +23,6 @@ public record TypedValue(String text, ValueType type) {
     return type == ValueType.UNKNOWN && isStructure() ? ofJson(text) : this;
   }
 
-  /** Whether the text is a JSON array or object. */
   public boolean isStructure() {
     return JsonArray.fields(text).isPresent();
   }

@@ -16,9 +16,7 @@ public enum ValueType {
   PARAMETER_TEXT,
   TIME_OF_DAY,
   DURATION,
-  /**
-   * A scheduled time, or the start or end of a run's data interval. It uses the run's time zone.
-   */
+  /** A scheduled time, or the start or end of a run's data interval, in the run's time zone. */
   RUN_TIME;
 
   /** Whether values compare as text, so that "1" and "1.0" differ. */

@@ -20,10 +20,7 @@ public final class Values {
 
   private static final String TYPE_PREFIX = "_sb_type_";
 
-  /**
-   * If this key is present, variables in parameter defaults are substituted. It has the form of a
-   * type entry, so that it is not listed as a value.
-   */
+  /** The flag for {@link #resolvesDefaults}. It looks like a type entry, so it is not listed. */
   private static final String DEFAULTS_HAVE_VARIABLES = "vars." + TYPE_PREFIX;
 
   private final Map<String, String> encoded;
@@ -82,8 +79,8 @@ public final class Values {
   }
 
   public Values filter(Predicate<String> keep) {
-    Builder kept = edit();
-    return kept.encoded.keySet().removeIf(key -> !keep.test(nameOf(key))) ? kept.build() : this;
+    Builder filtered = edit();
+    return filtered.encoded.keySet().removeIf(key -> !keep.test(nameOf(key))) ? filtered.build() : this;
   }
 
   /** The values whose names start with a prefix that ends in a dot, without that prefix. */
@@ -188,7 +185,6 @@ public final class Values {
       return this;
     }
 
-    /** See {@link Values#resolvesDefaults}. */
     public Builder resolvingDefaults() {
       return putText(DEFAULTS_HAVE_VARIABLES, "defaults");
     }

@@ -36,11 +36,7 @@ public record ArmadaConfig(
       }
     }
 
-    /**
-     * OpenID Connect client credentials, which are exchanged for bearer tokens.
-     *
-     * @param service the token endpoint
-     */
+    /** OpenID Connect client credentials. {@code service} is the token endpoint. */
     record Client(URI service, String id, String secret, Optional<String> scope) implements Login {
       @Override
       public String toString() {

@@ -31,9 +31,7 @@ public final class ArmadaJobs implements AutoCloseable {
   /** Armada's messages include pod specs, which can be large. */
   private static final int MESSAGE_BYTES_MAX = 64 * 1024 * 1024;
 
-  /**
-   * Silenced: each call already reports connection errors, and this logger only adds stack traces.
-   */
+  /** Silenced: each call already reports connection errors, and this only adds stack traces. */
   private final Logger quiet = Logger.getLogger("io.grpc.internal.ManagedChannelImpl");
 
   private final Connections connections;
@@ -69,10 +67,8 @@ public final class ArmadaJobs implements AutoCloseable {
 
   /**
    * Starts the cache, and loads the saved states in the background.
-   *
    * @param file the database of job states; created if missing
    * @param peers the servers that may stream job sets to this one
-   * @throws IOException if the file or the certificates cannot be used
    */
   public static ArmadaJobs open(ArmadaConfig config, Path file, Peers peers) throws IOException {
     return new ArmadaJobs(config, file, Subscription.Timeouts.DEFAULT, peers);
@@ -89,9 +85,7 @@ public final class ArmadaJobs implements AutoCloseable {
     return tls.build();
   }
 
-  /**
-   * Reads the file and checks that it has a certificate. gRPC checks too late for a useful error.
-   */
+  /** Checks that the file has a certificate, because gRPC checks too late for a useful error. */
   private static byte[] certificates(Path file) throws IOException {
     try {
       byte[] bytes = Files.readAllBytes(file);
@@ -138,16 +132,11 @@ public final class ArmadaJobs implements AutoCloseable {
     return methods;
   }
 
-  /**
-   * Handles the RPC that queries job states.
-   *
-   * @throws IllegalArgumentException with a message for the caller, if the request is invalid
-   */
+  /** An invalid request throws {@link IllegalArgumentException} with a message for the caller. */
   public ArmadaJobsResponse getJobs(ArmadaJobsRequest request) throws InterruptedException {
     return queries.jobs(request);
   }
 
-  /** The cache's sizes and activity counters. */
   public ArmadaFigures figures() {
     return list.figures();
   }
@@ -156,11 +145,7 @@ public final class ArmadaJobs implements AutoCloseable {
     return list.all();
   }
 
-  /**
-   * Removes a job set from the cache.
-   *
-   * @throws IllegalArgumentException with a message for the caller, if that is not possible
-   */
+  /** An unknown job set throws {@link IllegalArgumentException} with a message for the caller. */
   public ForgetArmadaJobSetResponse forgetJobSet(ForgetArmadaJobSetRequest request) {
     return list.forget(request);
   }

@@ -11,11 +11,7 @@ import java.util.concurrent.TimeUnit;
 public final class ArmadaProbe {
   private ArmadaProbe() {}
 
-  /**
-   * Calls Armada's health check with the server's login, on a new connection.
-   *
-   * @throws io.grpc.StatusRuntimeException if the call fails
-   */
+  /** Calls Armada's health check on a new connection. Throws StatusRuntimeException on failure. */
   public static void ping(ArmadaConfig config, Duration timeout) throws IOException {
     ManagedChannel channel = ArmadaJobs.channel(config.target(), ArmadaJobs.security(config));
     try {

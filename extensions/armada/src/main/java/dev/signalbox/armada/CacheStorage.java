@@ -34,12 +34,7 @@ final class CacheStorage implements AutoCloseable {
   private final Thread thread;
   private boolean failing;
 
-  /**
-   * Opens the state file.
-   *
-   * @param retentionMs how long a job set stays after its last live job has ended
-   * @param closeStream closes the stream of an evicted job set
-   */
+  /** A job set stays for {@code retentionMs} after its last live job has ended. */
   CacheStorage(
       Path file,
       JobCache cache,
@@ -59,7 +54,6 @@ final class CacheStorage implements AutoCloseable {
     this.thread = Thread.ofPlatform().name("signalbox-armada-states").start(this::run);
   }
 
-  /** Completes when the saved states have been loaded. */
   CompletionStage<Void> loaded() {
     return loaded;
   }

@@ -23,11 +23,7 @@ final class Connections extends Channel implements AutoCloseable {
   private final Supplier<ManagedChannel> opener;
   private final List<Connection> connections = new ArrayList<>();
 
-  /**
-   * Creates the pool.
-   *
-   * @param opener supplies a channel that has not connected yet
-   */
+  /** {@code opener} supplies a channel that has not connected yet. */
   Connections(Supplier<ManagedChannel> opener) {
     this.opener = opener;
     connections.add(new Connection(opener.get()));
@@ -53,7 +49,7 @@ final class Connections extends Channel implements AutoCloseable {
             new SimpleForwardingClientCallListener<>(listener) {
               @Override
               public void onClose(Status status, Metadata trailers) {
-                giveBack(connection);
+                release(connection);
                 super.onClose(status, trailers);
               }
             },
@@ -77,7 +73,7 @@ final class Connections extends Channel implements AutoCloseable {
     return free;
   }
 
-  private synchronized void giveBack(Connection connection) {
+  private synchronized void release(Connection connection) {
     connection.calls--;
   }
 

@@ -49,8 +49,7 @@ final class Credentials extends CallCredentials {
             Metadata headers = new Metadata();
             String value = authorization.call();
             if (!value.chars().allMatch(c -> c >= ' ' && c <= '~')) {
-              // Fail here, because gRPC would drop the invalid header and write the token to its
-              // log.
+              // gRPC would drop the invalid header and write the token to its log.
               throw new IOException(
                   "the token for Armada contains characters that are not allowed in a header; the"
                       + " command must print only the token, on one line");

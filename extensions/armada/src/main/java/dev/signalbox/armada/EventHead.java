@@ -5,11 +5,7 @@ import dev.signalbox.api.armada.EventMessage;
 import dev.signalbox.api.armada.JobEvent;
 import java.util.Optional;
 
-/**
- * The fields that all job events share.
- *
- * @param seconds the event's time, in epoch seconds
- */
+/** The fields that all job events share. The time is in epoch seconds. */
 record EventHead(JobId job, long seconds) {
   /** Empty if the event is of a kind that says nothing about a job's state. */
   static Optional<EventHead> of(EventMessage event) {

@@ -53,7 +53,6 @@ final class EventStreams implements AutoCloseable {
 
   record Source(Channel armada, CallCredentials credentials, Peers peers) {}
 
-  /** At most {@code streamsMax} streams are open at a time. */
   EventStreams(JobCache cache, Source source, int streamsMax, InstantSource clock) {
     this.cache = cache;
     this.source = source;
@@ -100,7 +99,7 @@ final class EventStreams implements AutoCloseable {
     while (!closed) {
       for (JobSet set : cache.sets()) {
         try {
-          look(set);
+          maintain(set);
         } catch (RuntimeException e) {
           // Keep going, because this thread also serves the other job sets.
           LOG.error("event=armada-stream-failed set={}", set.key(), e);
@@ -110,7 +109,7 @@ final class EventStreams implements AutoCloseable {
     }
   }
 
-  private void look(JobSet set) {
+  private void maintain(JobSet set) {
     long nowMs = clock.millis();
     switch (set.subscription().next(nowMs)) {
       case NOTHING -> {}
@@ -216,8 +215,7 @@ final class EventStreams implements AutoCloseable {
 
     @Override
     public void onClose(Status status, Metadata trailers) {
-      // Report a failure only if this is still the job set's current stream. Otherwise it was
-      // closed on purpose.
+      // A stream that is no longer the job set's current one was closed on purpose.
       if (streams.remove(set, this)) {
         failed(Problem.text(status));
       }

@@ -30,9 +30,7 @@ final class FollowCalls extends ArmadaMembersGrpc.ArmadaMembersImplBase {
   /** The interval of empty pages, which show that the stream is alive. */
   private static final long HEARTBEAT_MS = 5_000;
 
-  /**
-   * If Armada is unreachable for this long, the stream ends so the caller can try another server.
-   */
+  /** If Armada is unreachable for this long, the stream ends and the caller tries elsewhere. */
   private static final long STALE_MS_MAX = 3_000;
 
   private final JobSets sets;
@@ -58,20 +56,20 @@ final class FollowCalls extends ArmadaMembersGrpc.ArmadaMembersImplBase {
     caller.setOnCancelHandler(() -> {});
     JobSet.Key key = new JobSet.Key(request.getQueue(), request.getJobSet());
     sets.loaded()
-        .thenRun(() -> Thread.ofVirtual().name("signalbox-follow-").start(() -> tell(key, caller)));
+        .thenRun(() -> Thread.ofVirtual().name("signalbox-follow-").start(() -> serve(key, caller)));
   }
 
-  private void tell(JobSet.Key key, ServerCallStreamObserver<FollowPage> caller) {
+  private void serve(JobSet.Key key, ServerCallStreamObserver<FollowPage> caller) {
     Optional<JobSet> set = sets.ask(key);
     if (set.isEmpty()) {
       caller.onError(Status.RESOURCE_EXHAUSTED.withDescription(sets.noRoom()).asRuntimeException());
       return;
     }
-    PeerStream telling = new PeerStream(set.get(), caller);
-    JobSet.Watcher watcher = telling::changed;
+    PeerStream stream = new PeerStream(set.get(), caller);
+    JobSet.Watcher watcher = stream::changed;
     set.get().watch(watcher);
     try {
-      telling.run();
+      stream.run();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } finally {
@@ -101,8 +99,7 @@ final class FollowCalls extends ArmadaMembersGrpc.ArmadaMembersImplBase {
     }
 
     private void run() throws InterruptedException {
-      // Wait until all past events are read, or the caller would take a partial history as
-      // complete.
+      // Wait for all past events, or the caller would take a partial history as complete.
       set.read().join();
       while (!caller.isCancelled()) {
         if (!sets.askAgain(set)) {
@@ -137,8 +134,7 @@ final class FollowCalls extends ArmadaMembersGrpc.ArmadaMembersImplBase {
       Collection<JobId> due;
       long asOfMs = set.subscription().knownMs();
       synchronized (set) {
-        // Read the event cursor and the changed jobs under one lock, so that the page includes
-        // every change up to that cursor.
+        // Under one lock, so that the page includes every change up to its cursor.
         cursor = set.cursor();
         due = begun ? changed : List.copyOf(set.jobs().keySet());
         changed = new HashSet<>();
@@ -167,7 +163,6 @@ final class FollowCalls extends ArmadaMembersGrpc.ArmadaMembersImplBase {
         .build();
   }
 
-  /** Converts a job received from another server. */
   static Job job(FollowedJob job) {
     return new Job(
         Optional.ofNullable(JobState.forNumber(job.getState())).orElse(JobState.UNKNOWN),

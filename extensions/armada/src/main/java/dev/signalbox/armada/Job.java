@@ -88,10 +88,7 @@ record Job(
     };
   }
 
-  /**
-   * Marks the job as submitted. Keeps a {@link JobKey} that came from the proxied submit request,
-   * which is more accurate than the event's.
-   */
+  /** Keeps a key from the proxied submit request, which is more accurate than the event's. */
   private Job submitted(long name) {
     Job reached = reached(JobState.SUBMITTED);
     return key == 0 ? reached.named(name) : reached;
@@ -105,8 +102,7 @@ record Job(
         state == JobState.PREEMPTED
             ? JobState.PREEMPTED
             : event.getCause() == Cause.Rejected ? JobState.REJECTED : JobState.FAILED;
-    // Prefer a reason that is already known. For a preempted job, the earlier preemption event has
-    // more detail than this failure event.
+    // Prefer a known reason: an earlier preemption event has more detail than this failure.
     return in(how, State.FAILED, reason.isEmpty() ? event.getReason() : reason);
   }
 
@@ -114,10 +110,7 @@ record Job(
     return reason.length() <= REASON_CHARS_MAX;
   }
 
-  /**
-   * Advances the job to {@code next}, unless it has ended or is in a later state. Updates can
-   * arrive out of order: the cache may learn of a job's end before its submission.
-   */
+  /** Never moves back, because the cache may learn of a job's end before its submission. */
   Job reached(JobState next) {
     return !ended() && STATE_ORDER.indexOf(next) > STATE_ORDER.indexOf(state)
         ? in(next, next == JobState.RUNNING ? State.RUNNING : coarse, "")

@@ -58,12 +58,10 @@ final class JobCache {
     return versions.get();
   }
 
-  /** Applies a message from the job set's event stream. */
   void onReceived(JobSet set, EventStreamMessage message, long nowMs) {
     set.onReceived(message, nowMs).ifPresent(job -> setsByJob.put(job, set));
   }
 
-  /** Applies a page of changes from another server. */
   void applyFromPeer(JobSet set, FollowPage page, long nowMs) {
     for (FollowedJob job : page.getJobsList()) {
       set.applyFromPeer(JobId.of(job.getId()), FollowCalls.job(job), nowMs)

@@ -15,12 +15,11 @@ final class JobKey {
 
   private JobKey() {}
 
-  /** The key of a submitted job, or 0 if it has none. */
+  /** The key of a submitted job. In all overloads, 0 means that the job has no name. */
   static long of(Job job) {
     return of(job.getAnnotationsOrDefault(URI_ANNOTATION, ""), job.getClientId());
   }
 
-  /** The key of a job in a submit request, or 0 if it has none. */
   static long of(JobSubmitRequestItem item) {
     String annotated = item.getAnnotationsOrDefault(URI_ANNOTATION, "");
     String uri = item.getExternalJobUri().isEmpty() ? annotated : item.getExternalJobUri();
@@ -31,7 +30,6 @@ final class JobKey {
     return of(uri.isEmpty() ? clientId : uri);
   }
 
-  /** The key for a name, or 0 if the name is empty. */
   static long of(String text) {
     byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
     return text.isEmpty() ? 0 : ByteBuffer.wrap(Hashes.sha256().digest(bytes)).getLong() | 1;

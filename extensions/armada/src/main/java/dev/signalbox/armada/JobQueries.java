@@ -48,11 +48,7 @@ final class JobQueries {
     sets.wake();
   }
 
-  /**
-   * Returns the changed jobs, or waits for a change.
-   *
-   * @throws IllegalArgumentException with a message for the caller, if the request exceeds a limit
-   */
+  /** Returns the changed jobs, or waits for a change. */
   ArmadaJobsResponse jobs(ArmadaJobsRequest request) throws InterruptedException {
     check(request);
     sets.loaded().toCompletableFuture().join();
@@ -73,8 +69,7 @@ final class JobQueries {
     Semaphore changes = new Semaphore(0);
     List<Watch> watches = asked.stream().flatMap(each -> each.watch(changes).stream()).toList();
     try {
-      // Collect the changes again, because a job may have changed before the watchers were
-      // registered.
+      // A job may have changed before the watchers were registered.
       page = new Page(asked, since);
       while (page.found.isEmpty() && System.nanoTime() < endNs && !closed) {
         long waitNs =

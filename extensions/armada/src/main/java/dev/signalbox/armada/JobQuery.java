@@ -7,11 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
 
-/**
- * Selects jobs of a job set. With neither ids nor keys, it matches all jobs.
- *
- * @param keys the submitters' job names, by their hash
- */
+/** Selects jobs by id, or by {@link JobKey} (mapped to the name). With neither, it matches all. */
 record JobQuery(Set<JobId> ids, Map<Long, String> keys) {
   static JobQuery of(ArmadaJobsQuery query) {
     Set<JobId> ids = new HashSet<>();

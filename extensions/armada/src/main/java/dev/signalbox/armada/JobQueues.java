@@ -6,7 +6,6 @@ import java.util.Map;
 
 /** Finds the queues of jobs, because several of Armada's calls name only job ids. */
 record JobQueues(JobSets sets, JobFinder finder) {
-  /** The queues of the cached jobs, by job id. */
   Map<String, String> cached(List<String> jobs) {
     Map<String, String> queues = new HashMap<>();
     for (String job : jobs) {
@@ -15,11 +14,7 @@ record JobQueues(JobSets sets, JobFinder finder) {
     return queues;
   }
 
-  /**
-   * Fetches the queues of the jobs that Armada knows, by job id. Blocks.
-   *
-   * @throws io.grpc.StatusRuntimeException if Armada does not answer
-   */
+  /** Fetches the queues of the jobs that Armada knows. Blocks; throws StatusRuntimeException. */
   Map<String, String> ask(List<String> jobs) {
     Map<String, String> queues = new HashMap<>();
     for (int from = 0; from < jobs.size(); from += JobFinder.JOBS_MAX) {

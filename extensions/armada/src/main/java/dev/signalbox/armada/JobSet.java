@@ -25,11 +25,7 @@ final class JobSet {
       EnumSet.of(
           JobState.SUBMITTED, JobState.QUEUED, JobState.LEASED, JobState.PENDING, JobState.RUNNING);
 
-  /**
-   * Identifies a job set. Names are unique only within a queue.
-   *
-   * @param name Armada's job set id
-   */
+  /** Identifies a job set. The name is Armada's job set id, unique only within its queue. */
   record Key(String queue, String name) {}
 
   /** Receives each change under the set's lock, so it must be fast. */
@@ -85,20 +81,16 @@ final class JobSet {
     return Optional.ofNullable(jobs.get(id)).filter(this::isVisible);
   }
 
-  /**
-   * Whether clients may see the job. Until all of the set's past events are read, the state of a
-   * live job may be outdated, so only ended jobs are visible.
-   */
+  /** A live job is hidden until all past events are read, because its state may be outdated. */
   private boolean isVisible(Job job) {
     return whole || job.ended();
   }
 
-  /** Passes each visible job to the consumer. */
-  void each(BiConsumer<JobId, Job> taker) {
+  void each(BiConsumer<JobId, Job> action) {
     jobs.forEach(
         (id, job) -> {
           if (isVisible(job)) {
-            taker.accept(id, job);
+            action.accept(id, job);
           }
         });
   }
@@ -134,9 +126,9 @@ final class JobSet {
   }
 
   private Job renewed(JobId id, Job job) {
-    Job news = job.at(job.changedSeconds(), versions.incrementAndGet());
-    watchers.forEach(watcher -> watcher.changed(id, news));
-    return news;
+    Job renewed = job.at(job.changedSeconds(), versions.incrementAndGet());
+    watchers.forEach(watcher -> watcher.changed(id, renewed));
+    return renewed;
   }
 
   /** Records that the idle stream was closed. The next query waits for the missed events. */
@@ -174,11 +166,7 @@ final class JobSet {
     return live;
   }
 
-  /**
-   * Applies a message. Duplicates have no effect.
-   *
-   * @return the job, if it is new
-   */
+  /** Applies a message; duplicates have no effect. Returns the job if it is new. */
   synchronized Optional<JobId> onReceived(EventStreamMessage message, long nowMs) {
     if (!message.getId().equals(cursor)) {
       subscription.progressed();
@@ -194,11 +182,7 @@ final class JobSet {
     return put(id, before, before.after(message.getMessage()), head.get().seconds(), nowMs);
   }
 
-  /**
-   * Records a job that Armada has accepted, before its first event arrives.
-   *
-   * @return the job, if it is new
-   */
+  /** Records a job that Armada has accepted, before its first event. Returns it if it is new. */
   synchronized Optional<JobId> submitted(JobId id, long jobKey, long nowMs) {
     Job before = jobs.getOrDefault(id, Job.UNKNOWN);
     return put(id, before, before.reached(JobState.SUBMITTED).named(jobKey), nowMs / 1000, nowMs);
@@ -211,10 +195,8 @@ final class JobSet {
   }
 
   /**
-   * Applies a job's state from another server. Arrival order overrides timestamps, because Armada's
-   * events come from several clocks.
-   *
-   * @return the job, if it is new
+   * Applies a job's state from another server, and returns the job if it is new. Arrival order
+   * overrides timestamps, because Armada's events come from several clocks.
    */
   synchronized Optional<JobId> applyFromPeer(JobId id, Job job, long nowMs) {
     Job before = jobs.getOrDefault(id, Job.UNKNOWN);

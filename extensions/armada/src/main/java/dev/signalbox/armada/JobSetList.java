@@ -76,11 +76,7 @@ final class JobSetList {
         .build();
   }
 
-  /**
-   * Evicts a job set from the caches of all servers.
-   *
-   * @throws IllegalArgumentException with a message for the caller, if there is no such job set
-   */
+  /** Evicts a job set from the caches of all servers. */
   ForgetArmadaJobSetResponse forget(ForgetArmadaJobSetRequest request) {
     JobSet.Key key = new JobSet.Key(request.getQueue(), request.getJobSet());
     boolean known = forgetHere(key);

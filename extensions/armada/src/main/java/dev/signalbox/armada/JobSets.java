@@ -93,12 +93,10 @@ final class JobSets {
     return cache.version();
   }
 
-  /** Counts the requests that were answered from the cache. */
   LongAdder answered() {
     return answered;
   }
 
-  /** Counts the requests that were forwarded to Armada. */
   LongAdder forwarded() {
     return forwarded;
   }

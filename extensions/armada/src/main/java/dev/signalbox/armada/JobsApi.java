@@ -45,11 +45,7 @@ final class JobsApi {
     this.finder = finder;
   }
 
-  /**
-   * A stale response, used while Armada is unreachable.
-   *
-   * @param age trailers that say how old it is
-   */
+  /** A stale response for when Armada is unreachable, with trailers that say how old it is. */
   record OldAnswer(byte[] answer, Metadata age) {}
 
   /** The response, if all the required data is cached and fresh. */
@@ -97,11 +93,9 @@ final class JobsApi {
     }
   }
 
-  /** What is known about the jobs of a request. */
   private static final class Statuses {
     private final JobStatusResponse.Builder answer = JobStatusResponse.newBuilder();
 
-    /** Jobs whose job set is unknown. */
     private final List<String> withoutJobSet = new ArrayList<>();
 
     private boolean complete = true;

@@ -29,7 +29,6 @@ final class Relay extends ServerCall.Listener<byte[]> {
   /** Whether reading from Armada is paused until the caller is ready. Guarded by this. */
   private boolean paused;
 
-  /** {@code armada} creates a call of the same method to Armada. */
   Relay(ServerCall<byte[], byte[]> caller, Supplier<Forward> armada, JobsApi jobs) {
     this.caller = caller;
     this.armada = armada;
@@ -49,8 +48,7 @@ final class Relay extends ServerCall.Listener<byte[]> {
       }
     }
     begun().sendMessage(message);
-    // Ask for the next message without flow control. No Armada method takes more than one request,
-    // so messages cannot pile up in memory.
+    // No flow control is needed, because no Armada method takes more than one request.
     caller.request(1);
   }
 
@@ -112,7 +110,6 @@ final class Relay extends ServerCall.Listener<byte[]> {
             "Armada cannot be reached: " + Problem.text(status) + "; try again"));
   }
 
-  /** Relays Armada's responses to the caller. */
   private final class Answers extends ClientCall.Listener<byte[]> {
     private final ClientCall<byte[], byte[]> from;
     private boolean begun;

@@ -75,7 +75,6 @@ final class StateFile implements AutoCloseable {
     this.connection = connect(path);
   }
 
-  /** Opens or creates the file. */
   static StateFile open(Path file) throws SQLException, IOException {
     try {
       return new StateFile(file);
@@ -112,8 +111,7 @@ final class StateFile implements AutoCloseable {
   private static Connection connect(Path file) throws SQLException {
     SQLiteConfig config = new SQLiteConfig();
     config.setJournalMode(SQLiteConfig.JournalMode.WAL);
-    // NORMAL is enough for a cache. A power loss may drop the last transactions, but their events
-    // are then read from Armada again.
+    // A power loss may drop the last transactions, but Armada then resends their events.
     config.setSynchronous(SQLiteConfig.SynchronousMode.NORMAL);
     config.setBusyTimeout(2_000);
     // Use a URI, because the driver would split a plain path at a question mark.
@@ -136,7 +134,6 @@ final class StateFile implements AutoCloseable {
     }
   }
 
-  /** Loads all saved job sets and their jobs into the cache. */
   void read(JobCache into) throws SQLException {
     try (Statement sets = connection.createStatement();
         PreparedStatement jobs =
@@ -172,7 +169,6 @@ final class StateFile implements AutoCloseable {
         0);
   }
 
-  /** Writes the changes atomically. */
   void write(Collection<JobSet.Unwritten> sets) throws SQLException {
     transaction(
         () -> {

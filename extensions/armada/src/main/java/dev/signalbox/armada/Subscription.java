@@ -119,10 +119,7 @@ final class Subscription {
     return nowMs < dueMs ? Step.NOTHING : reading ? Step.GIVE_UP : Step.OPEN;
   }
 
-  /**
-   * Records that a stream has begun to read missed events. If the cached state was up to date, it
-   * is marked stale only if catching up takes longer than {@code freshMs}.
-   */
+  /** An up-to-date cache becomes stale only if catching up takes longer than {@code freshMs}. */
   synchronized void opened(long nowMs) {
     open = true;
     reading = true;

@@ -24,9 +24,9 @@ final class TokenService {
   private static final int ANSWER_CHARS_SHOWN = 200;
 
   /** A token is renewed this long before it expires. */
-  private static final long SPARE_SECONDS = 30;
+  private static final long RENEWAL_MARGIN_SECONDS = 30;
 
-  private static final long GOOD_FOR_SECONDS = 60;
+  private static final long DEFAULT_LIFETIME_SECONDS = 60;
 
   private final Login.Client client;
   private final HttpClient http;
@@ -97,14 +97,10 @@ final class TokenService {
     }
   }
 
-  /**
-   * How long to reuse a token.
-   *
-   * @param seconds the lifetime that the service reported, or 0
-   */
+  /** How long to reuse a token with this lifetime, which is 0 if the service reported none. */
   static Duration goodFor(long seconds) {
     return Duration.ofSeconds(
-        seconds <= 0 ? GOOD_FOR_SECONDS : Math.max(seconds / 2, seconds - SPARE_SECONDS));
+        seconds <= 0 ? DEFAULT_LIFETIME_SECONDS : Math.max(seconds / 2, seconds - RENEWAL_MARGIN_SECONDS));
   }
 
   private static String encoded(String text) {

@@ -208,10 +208,7 @@ public final class HttpTask implements TaskType {
     throw new IOException("a redirect has an invalid target, or one without TLS");
   }
 
-  /**
-   * Saves the response body and returns its size. It is written to a temporary file and then
-   * renamed, so that {@code file} never has partial content.
-   */
+  /** Saves the body atomically, so the file never has partial content. Returns its size. */
   private static long save(InputStream body, Path file) throws IOException {
     Path part =
         Files.createDirectories(Objects.requireNonNull(file.getParent()))

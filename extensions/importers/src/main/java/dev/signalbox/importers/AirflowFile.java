@@ -30,17 +30,13 @@ record AirflowFile(String text, String dag, String checksum, String body) {
     return parse(HEADER.formatted(Cells.printable(dag.id()), checksumOf(body)) + "\n" + body);
   }
 
-  /**
-   * Returns the text with this comment after the header. It replaces any earlier list of sources.
-   */
+  /** The text with this comment after the header, in place of any earlier list of sources. */
   String withSources(String comment) {
     Matcher header = HEADER_LINE.matcher(ImportedSources.without(text));
     return header.replaceFirst(line -> Matcher.quoteReplacement(line.group() + comment));
   }
 
-  /**
-   * Normalizes line endings and encoding, so that changes by editors or git are not seen as edits.
-   */
+  /** Normalizes line endings and encoding, so that changes by editors or git are not edits. */
   static AirflowFile read(Path file) throws IOException {
     try (InputStream in = Files.newInputStream(file)) {
       byte[] bytes = TextEncoding.toUtf8(in.readNBytes(2 * JobFile.BYTES_MAX));

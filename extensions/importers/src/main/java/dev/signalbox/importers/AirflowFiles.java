@@ -35,9 +35,7 @@ record AirflowFiles(Path directory, boolean dryRun, Consumer<Finding> problems) 
     UNCHANGED,
     /** The file was edited and is left unchanged. The translation has not changed since. */
     EDITED,
-    /**
-     * The file is not overwritten: both it and its DAG have changed, or it is not from this DAG.
-     */
+    /** Not overwritten: both the file and its DAG have changed, or it is not from this DAG. */
     CONFLICT,
     INVALID
   }

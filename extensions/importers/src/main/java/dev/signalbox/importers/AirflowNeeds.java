@@ -38,10 +38,7 @@ final class AirflowNeeds {
     EXISTS
   }
 
-  /**
-   * A report entry for a secret, variable or pool. It omits the value and includes the command that
-   * sets it.
-   */
+  /** A report entry. It omits the value, and has the command that sets it. */
   record Item(
       Kind kind, String name, String source, List<String> dags, Status status, String command) {}
 
@@ -75,10 +72,7 @@ final class AirflowNeeds {
     return FullName.in(namespace, need.name());
   }
 
-  /**
-   * Stores the exported values that the namespace lacks. A rejected value does not prevent storing
-   * the others.
-   */
+  /** Stores the exported values that the namespace lacks, continuing after a rejected one. */
   void store(ProcessContext context, TargetOptions target, Consumer<Finding> problems) {
     if (needs.isEmpty()) {
       return;

@@ -23,10 +23,7 @@ record AirflowTranslation(
   record Dag(
       String id, String file, String text, int tasks, int nativeTasks, List<String> sources) {}
 
-  /**
-   * A problem or note. The DAG and the task may be empty. If a file fails to load, {@code dag}
-   * names that file.
-   */
+  /** A problem or note. DAG and task may be empty; for a load error, {@code dag} is the file. */
   record Finding(String dag, String task, String message) {}
 
   enum Kind {
@@ -35,10 +32,7 @@ record AirflowTranslation(
     POOL
   }
 
-  /**
-   * A secret, variable or pool that the jobs expect in their namespace, with its value if an export
-   * had it.
-   */
+  /** What the jobs expect in their namespace, with its value if an export had it. */
   record Need(Kind kind, String name, String source, List<String> dags, @Nullable String value) {
     /** Omits the value, which may be a password. */
     @Override

@@ -27,10 +27,7 @@ record AirflowTranslator(ProcessContext context, String python) {
   private static final int ERROR_LINES_MAX = 40;
   private static final String PACKAGE_FILE = "/signalbox_airflow/__init__.py";
 
-  /**
-   * Python code that runs the importer module. It adds its command-line argument, the bundled
-   * package's location, to {@code sys.path}, and removes the working directory from it.
-   */
+  /** Adds its argument, the package's location, to sys.path, and drops the working directory. */
   private static final String START =
       "import runpy, sys; sys.path[:] = [sys.argv.pop()] + list(filter(None, sys.path)); runpy.run_module('%s', run_name='__main__')"
           .formatted(MODULE);
@@ -56,8 +53,7 @@ record AirflowTranslator(ProcessContext context, String python) {
   }
 
   private Process start() {
-    // Do not follow symbolic links: the target of a virtual environment's Python lacks its
-    // packages.
+    // Keep symbolic links: the target of a virtual environment's Python lacks its packages.
     String program = python.contains("/") ? context.directory().resolve(python).toString() : python;
     ProcessBuilder builder =
         new ProcessBuilder(program, "-c", START, location())

@@ -88,10 +88,7 @@ final class CrontabFiles {
         program -> path.stream().anyMatch(directory -> new File(directory, program).isFile()));
   }
 
-  /**
-   * Returns the home directories by user name. The map is empty if /etc/passwd is unreadable, and
-   * only well-known users are recognized then.
-   */
+  /** Home directories by user. Empty without /etc/passwd, which leaves only well-known users. */
   private static Map<String, String> homes() {
     Map<String, String> homes = new HashMap<>();
     try {

@@ -58,7 +58,6 @@ public final class Importers implements ImportExtension {
     new CommitImport(settings).run(context, dags, namespace, log);
   }
 
-  /** Parses the value of {@code --start} to milliseconds since the epoch. */
   static long startMs(String start) {
     return Times.parse(start, ZoneOffset.UTC)
         .orElseThrow(

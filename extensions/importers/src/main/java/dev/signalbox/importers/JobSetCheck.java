@@ -49,10 +49,7 @@ final class JobSetCheck {
     }
   }
 
-  /**
-   * Returns the problems by file. Once these files are excluded, no job depends on a missing job or
-   * is part of a cycle.
-   */
+  /** The problems by file. Without these files, there is no missing dependency or cycle. */
   Map<String, List<String>> problems() {
     JobRegistry rest = JobRegistry.NONE.with(jobs, List.of());
     while (true) {
@@ -64,8 +61,7 @@ final class JobSetCheck {
                 named.add(name);
                 return name;
               });
-      // Blame the first job that the problem's message names. Skip other names, because the message
-      // for a dependency cycle also names datasets.
+      // Blame the first job that the message names. That of a cycle also names datasets.
       Optional<RegisteredJob> first =
           named.stream().map(rest::get).flatMap(Optional::stream).findFirst();
       if (problem.isEmpty() || first.isEmpty()) {

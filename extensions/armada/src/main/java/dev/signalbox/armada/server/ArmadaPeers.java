@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
  * unless they differ on which servers are reachable.
  */
 public final class ArmadaPeers implements Peers {
-  private static final long GONE_NS = TimeUnit.SECONDS.toNanos(20);
+  private static final long AVOID_FAILED_PEER_NS = TimeUnit.SECONDS.toNanos(20);
 
   private final OtherServers others;
 
@@ -54,7 +54,7 @@ public final class ArmadaPeers implements Peers {
 
   private boolean isGone(Member member) {
     Long since = gone.get(member.id());
-    return since != null && System.nanoTime() - since < GONE_NS;
+    return since != null && System.nanoTime() - since < AVOID_FAILED_PEER_NS;
   }
 
   /** A member's rank for a job set. Every server computes the same value. */

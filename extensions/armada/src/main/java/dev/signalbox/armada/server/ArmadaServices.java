@@ -48,7 +48,6 @@ record ArmadaServices(ArmadaJobs jobs) implements ApiExtension.Handlers {
     return new ArmadaServices(jobs);
   }
 
-  /** See {@link ArmadaProbe#ping}. */
   public static void ping(ArmadaKeys keys, Duration timeout) throws IOException {
     ArmadaProbe.ping(config(keys), timeout);
   }
@@ -140,10 +139,7 @@ record ArmadaServices(ArmadaJobs jobs) implements ApiExtension.Handlers {
         .map(method -> new OperationTable.Entry<>(method, operation, handler));
   }
 
-  /**
-   * Finds the operation of a relayed call. Armada methods that our .proto file lacks need the admin
-   * role, because their effects are unknown.
-   */
+  /** Methods that our .proto file lacks need the admin role, as their effects are unknown. */
   private static Operation relayed(String name) {
     return dev.signalbox.api.armada.Api.getDescriptor().getServices().stream()
         .flatMap(service -> service.getMethods().stream())

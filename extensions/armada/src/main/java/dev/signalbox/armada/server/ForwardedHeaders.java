@@ -11,9 +11,7 @@ import java.util.regex.Pattern;
 final class ForwardedHeaders {
   private static final String AUTHORIZATION = "authorization";
 
-  /**
-   * The header with a caller's Armada login, when {@code authorization} has the Signalbox token.
-   */
+  /** Carries a caller's Armada login when {@code authorization} has the Signalbox token. */
   private static final String ARMADA_AUTHORIZATION = "armada-authorization";
 
   private static final Pattern NAME = Pattern.compile("[a-z0-9._-]+");
@@ -23,11 +21,7 @@ final class ForwardedHeaders {
 
   private ForwardedHeaders() {}
 
-  /**
-   * Copies what may be forwarded.
-   *
-   * @param authenticated whether the caller has logged in to Signalbox with these headers
-   */
+  /** {@code authenticated} means that the caller has logged in to Signalbox with the headers. */
   static Metadata of(Metadata headers, boolean authenticated) {
     Metadata forwarded = new Metadata();
     for (String name : headers.keys()) {

@@ -10,11 +10,7 @@ import dev.signalbox.server.rpc.Caller;
 import io.grpc.Metadata;
 import io.grpc.Status;
 
-/**
- * Applies roles to Armada: a queue counts as the namespace of the same name.
- *
- * @param role what the call needs
- */
+/** Checks for the role that a call needs. An Armada queue counts as the namespace of its name. */
 record QueueAccess(Caller caller, Role role) implements ArmadaCaller {
   /** The namespace that controls access to the queue; all namespaces if the name is invalid. */
   private static String namespace(String queue) {

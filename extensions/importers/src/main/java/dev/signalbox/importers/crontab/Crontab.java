@@ -182,10 +182,7 @@ public final class Crontab {
     }
   }
 
-  /**
-   * Accepts only named time zones. Offsets are rejected because their sign differs: cron reads
-   * UTC+3 as three hours west of UTC (POSIX style), and Signalbox as three hours east.
-   */
+  /** Rejects offsets: cron reads UTC+3 as west of UTC (POSIX style), and Signalbox as east. */
   private static void checkZone(String zone) {
     if (!ZoneId.getAvailableZoneIds().contains(zone)) {
       throw new IllegalArgumentException(

@@ -22,11 +22,7 @@ final class CrontabCommand {
 
   private CrontabCommand() {}
 
-  /**
-   * Removes what a daemon of the Vixie family interprets itself: options and escaped percent signs.
-   *
-   * @throws IllegalArgumentException if the command has no equivalent; the message says why
-   */
+  /** Removes what a daemon of the Vixie family interprets itself: options and escapes of %. */
   static String unescape(String written, List<String> warnings) {
     // Drop cronie's option -n, which only decides when the output is mailed.
     String text = written.replaceFirst("^-n\\s+", "");
@@ -73,9 +69,7 @@ final class CrontabCommand {
     return background || redirects ? script + "code=$?\nwait\nexit \"$code\"\n" : script;
   }
 
-  /**
-   * Derives a job name from the program name. Skips leading assignments, which may hold passwords.
-   */
+  /** Derives a job name from the program's. Skips assignments, which may hold passwords. */
   static String name(String command) {
     String program =
         WORD.matcher(command)

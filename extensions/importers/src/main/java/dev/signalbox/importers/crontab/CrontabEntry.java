@@ -24,11 +24,7 @@ record CrontabEntry(String rule, String rest, Format format) {
 
   private static final int FIELDS_MAX = 7;
 
-  /**
-   * Splits a line.
-   *
-   * @throws IllegalArgumentException if it is no job line; the message says why
-   */
+  /** Throws {@link IllegalArgumentException} with the reason if this is not a job line. */
   static CrontabEntry parse(String line, Format format) {
     List<String> words = new ArrayList<>();
     List<Integer> starts = new ArrayList<>();

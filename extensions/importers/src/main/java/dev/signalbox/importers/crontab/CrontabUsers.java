@@ -45,11 +45,7 @@ final class CrontabUsers {
     hasLineWithUser |= mayHaveUser && isUser(first.group(1)) && !isProgram(first.group(1));
   }
 
-  /**
-   * The user of a line. Call it after all lines were observed.
-   *
-   * @throws IllegalArgumentException if a system crontab's line has none
-   */
+  /** The user of a line. Call it after all lines were observed. */
   Optional<String> user(CrontabEntry entry, List<String> warnings) {
     Matcher first = USER.matcher(entry.rest());
     if (!first.lookingAt()) {

@@ -26,16 +26,11 @@ final class OptimusConfig {
     config.putAll(fields.texts());
   }
 
-  /** Sets the values that the job does not override. */
   void defaults(Map<String, String> values) {
     values.forEach(config::putIfAbsent);
   }
 
-  /**
-   * Computes the environment variables.
-   *
-   * @param ofTask for a hook, the config of the job's main task
-   */
+  /** Computes the environment. For a hook, {@code ofTask} is the main task's config. */
   void write(Map<String, String> ofTask) {
     config.forEach((key, value) -> write(key, OptimusMacros.read(value, ofTask)));
   }

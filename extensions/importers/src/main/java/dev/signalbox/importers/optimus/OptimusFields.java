@@ -57,7 +57,6 @@ public final class OptimusFields {
     }
   }
 
-  /** Reports duplicate map keys. */
   static void checkKeys(YamlNode node, Problems problems) {
     if (node instanceof YamlNode.Sequence list) {
       list.items().forEach(item -> checkKeys(item, problems));
@@ -144,7 +143,6 @@ public final class OptimusFields {
     return new OptimusFields(join(path, key), node(key).orElse(none), notes);
   }
 
-  /** The fields of each item in the list under this key. */
   List<OptimusFields> items(String key) {
     List<OptimusFields> items = new ArrayList<>();
     if (node(key).orElse(null) instanceof YamlNode.Sequence list) {

@@ -34,26 +34,14 @@ public final class OptimusImport {
   private static final String PARENT = "this.yaml";
   private static final String CONFIG = "optimus.yaml";
 
-  /**
-   * A converted job, not yet written to disk.
-   *
-   * @param name its full name, which is also its directory
-   * @param files the contents by path in that directory
-   * @param notes the points to review, each with its field
-   */
+  /** A converted job. Its full name is also its directory, which {@code files} are relative to. */
   public record ImportedJob(String name, Map<String, byte[]> files, List<String> notes) {
-    /** The name of the job file in {@code files}. */
     public String file() {
       return JobFile.fileName(FullName.name(name));
     }
   }
 
-  /**
-   * The result of an import.
-   *
-   * @param problems unreadable files, and missing or invalid jobs
-   * @param setUp the prerequisites for applying the jobs, as commands where possible
-   */
+  /** {@code setUp} has the prerequisites for applying the jobs, as commands where possible. */
   public record Imported(List<ImportedJob> jobs, List<String> problems, Set<String> setUp) {}
 
   private final SortedMap<String, byte[]> files;
@@ -70,11 +58,8 @@ public final class OptimusImport {
   }
 
   /**
-   * Imports a project.
-   *
-   * @param files all project files, by path
-   * @param plugins plugin files from outside the project
-   * @param startMs when the schedules move from Optimus to Signalbox
+   * Imports a project from its files by path, and plugin files from outside it. The schedules move
+   * from Optimus to Signalbox at {@code startMs}.
    */
   public static Imported read(
       SortedMap<String, byte[]> files, Map<String, byte[]> plugins, long startMs) {
@@ -219,15 +204,15 @@ public final class OptimusImport {
     specs.forEach(
         (path, spec) -> {
           String namespace = namespace(path).map(fields -> fields.text("name")).orElse("");
-          OptimusJob.Converted made = new OptimusJob(spec, project, namespace).make(assets(path));
-          made.job()
+          OptimusJob.Converted converted = new OptimusJob(spec, project, namespace).make(assets(path));
+          converted.job()
               .ifPresentOrElse(
                   job -> needs(job, path),
                   () ->
                       problems.add(
                           path
                               + ": its job file is invalid; correct the errors listed at its top"));
-          jobs.add(new ImportedJob(fullName(path, spec), made.files(), made.notes()));
+          jobs.add(new ImportedJob(fullName(path, spec), converted.files(), converted.notes()));
         });
     return new Imported(jobs, List.copyOf(problems), setUp);
   }

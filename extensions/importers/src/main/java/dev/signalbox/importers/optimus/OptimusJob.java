@@ -40,19 +40,10 @@ final class OptimusJob {
   }
 
   /**
-   * The result of a conversion.
-   *
-   * @param files the contents by path in the job's directory
-   * @param notes the points to review
-   * @param job the parsed job file; empty if it is invalid, which the notes explain
+   * The files by path in the job's directory. If the job is invalid, it is empty: see the notes.
    */
   record Converted(Map<String, byte[]> files, List<String> notes, Optional<Good> job) {}
 
-  /**
-   * Generates the job's files.
-   *
-   * @param assets the specification's assets, by name
-   */
   Converted make(Map<String, byte[]> assets) {
     Map<String, byte[]> all = new TreeMap<>(assets);
     OptimusPlugin plugin = project.plugins().get(spec.map("task").text("name"));
@@ -72,11 +63,11 @@ final class OptimusJob {
       case Bad bad ->
           bad.problems().forEach(each -> notes.add(each.code() + ": " + each.message()));
     }
-    Map<String, byte[]> made = new TreeMap<>(files);
-    made.put(
+    Map<String, byte[]> output = new TreeMap<>(files);
+    output.put(
         JobFile.fileName(spec.text("name")),
         (comments(about, notes) + document).getBytes(StandardCharsets.UTF_8));
-    return new Converted(made, notes, job);
+    return new Converted(output, notes, job);
   }
 
   private void asset(String name, byte[] content) {
@@ -88,15 +79,15 @@ final class OptimusJob {
     } else {
       files.put(ASSETS + name, content);
     }
-    List<String> stay = new ArrayList<>(macros.unknown());
+    List<String> unexpanded = new ArrayList<>(macros.unknown());
     if (!macros.secrets().isEmpty()) {
       secrets.addAll(macros.secrets());
-      stay.add(
+      unexpanded.add(
           "secrets, which tasks receive as environment variables: "
               + String.join(", ", macros.secrets()));
     }
-    if (!stay.isEmpty()) {
-      spec.note(ASSETS + name, "these macros are not expanded: " + String.join(", ", stay));
+    if (!unexpanded.isEmpty()) {
+      spec.note(ASSETS + name, "these macros are not expanded: " + String.join(", ", unexpanded));
     }
   }
 

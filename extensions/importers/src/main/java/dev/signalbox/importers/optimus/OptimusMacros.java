@@ -30,11 +30,7 @@ final class OptimusMacros {
 
   private OptimusMacros() {}
 
-  /**
-   * Parses a text.
-   *
-   * @param task the config of the job's main task, which hooks may reference
-   */
+  /** {@code task} is the config of the job's main task, which hooks may reference. */
   static OptimusMacros read(String text, Map<String, String> task) {
     OptimusMacros macros = new OptimusMacros();
     macros.add(text, task);

@@ -18,10 +18,7 @@ final class OptimusParents {
   /** In these maps a key of the child wins even if its value is empty. */
   private static final Set<String> TEXT_MAPS = Set.of("config", "labels");
 
-  /**
-   * The boolean fields. Optimus treats false in these, and zero in {@link #NUMBERS}, as not set, so
-   * the parent's value is inherited.
-   */
+  /** Optimus treats false in these, and 0 in {@link #NUMBERS}, as unset, and inherits instead. */
   private static final Set<String> FLAGS =
       Set.of("depends_on_past", "catch_up", "exponential_backoff");
 
@@ -41,7 +38,6 @@ final class OptimusParents {
 
   private OptimusParents() {}
 
-  /** The child's values, and those that only its parent has. */
   static YamlNode merge(YamlNode child, YamlNode parent) {
     return merge("", child, inheritable("", parent));
   }
@@ -106,8 +102,7 @@ final class OptimusParents {
   private static List<YamlNode> items(List<YamlNode> child, List<YamlNode> parent) {
     List<YamlNode> all = new ArrayList<>(child);
     for (YamlNode item : parent) {
-      // Merge a parent's item into the child's item of the same name. Items without a name, such as
-      // the strings in a list of alert channels, are always appended.
+      // Items of the same name are merged. Unnamed ones, such as alert channels, are appended.
       int same =
           name(item).isEmpty()
               ? -1

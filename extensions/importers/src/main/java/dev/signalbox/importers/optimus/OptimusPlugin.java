@@ -6,13 +6,9 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * An Optimus plugin, which defines what a task or hook runs.
- *
+ * An Optimus plugin: what a task or hook runs, and its default config and assets.
  * @param hookType pre, post or fail; empty if the plugin is not a hook
  * @param dependsOn hooks that run before this one, if the job has them
- * @param shell runs the script
- * @param config the default config, which a job can override
- * @param assets the default assets
  * @param versions images and entry points by version; only in the newer file format
  */
 record OptimusPlugin(
@@ -26,7 +22,6 @@ record OptimusPlugin(
     Map<String, String> assets,
     OptimusFields versions) {
 
-  /** Whether the file defines a plugin. */
   static boolean is(OptimusFields file) {
     return (!file.text("plugintype").isEmpty() || !file.map("plugin_versions").keys().isEmpty())
         && !file.text("name").isEmpty();
@@ -75,7 +70,6 @@ record OptimusPlugin(
     return defaults;
   }
 
-  /** Whether the plugin defines enough to be run. */
   boolean runs() {
     return !image.isEmpty() && !script.isEmpty();
   }

@@ -218,10 +218,7 @@ final class OptimusSchedule {
     }
   }
 
-  /**
-   * Converts an Optimus alert target to a channel name: {@code slack://#data} to {@code
-   * slack-data}.
-   */
+  /** The channel name for an alert target: {@code slack://#data} becomes {@code slack-data}. */
   private static String channel(String text) {
     return text.replaceAll("[^A-Za-z0-9_.]+", "-").replaceAll("^-|-$", "");
   }

@@ -12,10 +12,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/**
- * Builds the tasks of an Optimus job: waits, pre-hooks, the main task, post-hooks and failure
- * hooks.
- */
+/** Builds an Optimus job's tasks: waits, pre-hooks, the main task, post- and failure hooks. */
 final class OptimusTasks {
   private final OptimusFields spec;
   private final Map<String, OptimusPlugin> plugins;
@@ -56,7 +53,7 @@ final class OptimusTasks {
         String whole = url + (params.isEmpty() ? "" : (url.contains("?") ? "&" : "?") + params);
         Map<String, Object> task = new LinkedHashMap<>();
         task.put("wait-for", Map.of("url", whole));
-        tasks.put(free(http.text("name")), task);
+        tasks.put(unusedName(http.text("name")), task);
       }
     }
     return List.copyOf(tasks.keySet());
@@ -67,7 +64,7 @@ final class OptimusTasks {
   }
 
   /** Returns a valid, unused task name. */
-  private String free(String wanted) {
+  private String unusedName(String wanted) {
     String plain = wanted.replaceAll("[^A-Za-z0-9_.-]", "-");
     String stem = Bounds.isName(plain) ? plain : "task";
     String name = stem;
@@ -89,10 +86,10 @@ final class OptimusTasks {
   }
 
   private String type(OptimusFields hook) {
-    String said = hook.text("type");
+    String declared = hook.text("type");
     String known =
         Optional.ofNullable(plugins.get(hook.text("name"))).map(OptimusPlugin::hookType).orElse("");
-    String type = (said.isEmpty() ? known : said).toLowerCase(Locale.ROOT);
+    String type = (declared.isEmpty() ? known : declared).toLowerCase(Locale.ROOT);
     return type.equals("pre") || type.equals("fail") ? type : "post";
   }
 
@@ -107,7 +104,7 @@ final class OptimusTasks {
 
   private String add(OptimusFields step, List<String> after, String type) {
     String plugin = step.text("name");
-    String name = free(plugin);
+    String name = unusedName(plugin);
     Map<String, Object> task = new LinkedHashMap<>();
     needs.put(name, new ArrayList<>(after));
     task.put("needs", needs.get(name));
@@ -148,7 +145,6 @@ final class OptimusTasks {
     return name;
   }
 
-  /** The shebang line for a non-default shell. */
   private static String shell(String program) {
     if (program.isEmpty() || program.equals("/bin/sh")) {
       return "";

@@ -11,10 +11,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The translation of an Optimus macro.
- *
- * @param reference a job file reference such as {@code params.tick}; empty if there is none
- * @param jinja the Jinja expression; empty if there is none
+ * An Optimus macro as a job file reference, such as {@code params.tick}, and as a Jinja expression.
+ * Either is empty if it cannot express the macro.
  */
 record OptimusValue(Kind kind, String reference, String jinja) {
   enum Kind {
@@ -126,21 +124,20 @@ record OptimusValue(Kind kind, String reference, String jinja) {
     if (OF_RUN.containsKey(name)) {
       return Optional.ofNullable(OF_RUN.get(name));
     }
-    Matcher kept = Pattern.compile("(proj\\.|GLOBAL__|secret\\.)(.+)").matcher(name);
-    if (!kept.matches() || !Bounds.isVariable(kept.group(2))) {
+    Matcher scoped = Pattern.compile("(proj\\.|GLOBAL__|secret\\.)(.+)").matcher(name);
+    if (!scoped.matches() || !Bounds.isVariable(scoped.group(2))) {
       return Optional.empty();
     }
-    return kept.group(1).equals("secret.")
-        ? Optional.of(new OptimusValue(Kind.TEXT, "secrets." + kept.group(2), ""))
+    return scoped.group(1).equals("secret.")
+        ? Optional.of(new OptimusValue(Kind.TEXT, "secrets." + scoped.group(2), ""))
         : Optional.of(
-            new OptimusValue(Kind.TEXT, "vars." + kept.group(2), "vars." + kept.group(2)));
+            new OptimusValue(Kind.TEXT, "vars." + scoped.group(2), "vars." + scoped.group(2)));
   }
 
   private static OptimusValue text(String jinja) {
     return new OptimusValue(Kind.TEXT, "", jinja);
   }
 
-  /** A word without the quotes around it. */
   private static String plain(String word) {
     boolean quoted = word.startsWith("\"") || word.startsWith("`");
     String text = quoted ? word.substring(1, word.length() - 1) : word;

@@ -9,10 +9,7 @@ import java.util.regex.Pattern;
 
 /** Filters out the lines that Argo's executor writes into the program's log. */
 final class ExecutorLines extends LineSink {
-  /**
-   * Matches an executor line in text format, or in the JSON of Argo 3 or 4, whose key orders
-   * differ.
-   */
+  /** An executor line as text, or in the JSON of Argo 3 or 4, whose key orders differ. */
   private static final Pattern LOGGED =
       Pattern.compile(
           "time=.{1,40} level=\\w+ msg=.* argo=true\\b|\\{\"argo\":true,.*\"msg\":"

@@ -27,7 +27,7 @@ record RunWorkflow(Workflow resource) {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final String DAG = "run";
   private static final String END = "end-of-run";
-  private static final Duration KEPT = Duration.ofDays(1);
+  private static final Duration RETENTION = Duration.ofDays(1);
 
   /** Ten years. Overrides the Argo controller's default timeout, which a workflow cannot unset. */
   private static final String NO_TIMEOUT = "87600h";
@@ -40,7 +40,7 @@ record RunWorkflow(Workflow resource) {
 
   static RunWorkflow empty(String name, Map<String, String> labels, String title) {
     ObjectNode spec = JsonNodeFactory.instance.objectNode().put("entrypoint", DAG);
-    spec.putObject("ttlStrategy").put("secondsAfterCompletion", KEPT.toSeconds());
+    spec.putObject("ttlStrategy").put("secondsAfterCompletion", RETENTION.toSeconds());
     // Set explicitly, because the controller's default may delete a pod before its log is read.
     spec.putObject("podGC").put("strategy", "OnWorkflowSuccess");
     ArrayNode templates = spec.putArray("templates");
@@ -144,9 +144,7 @@ record RunWorkflow(Workflow resource) {
         .orElse(MissingNode.getInstance());
   }
 
-  /**
-   * Returns Argo's status nodes; a missing node if there are none or their format is unsupported.
-   */
+  /** Argo's status nodes; a missing node if there are none or their format is unsupported. */
   private JsonNode nodes() {
     String compressed = status().path("compressedNodes").asText();
     if (compressed.isEmpty()) {
@@ -166,10 +164,7 @@ record RunWorkflow(Workflow resource) {
         || (status().has("compressedNodes") && nodes().isMissingNode());
   }
 
-  /**
-   * Whether the controller has written its defaults into the spec. Until then it may overwrite
-   * templates that are added.
-   */
+  /** Whether the controller has written its defaults. Until then it may overwrite templates. */
   boolean isAccepted() {
     return !List.of("", "Pending").contains(status().path("phase").asText());
   }
@@ -180,10 +175,7 @@ record RunWorkflow(Workflow resource) {
         || retryStrategies().anyMatch(each -> !each.path("limit").asText().equals("0"));
   }
 
-  /**
-   * Disables the controller's default timeout and retries. The timeout would end the task that
-   * waits for the end of the run, and a retry would run a failed step twice.
-   */
+  /** A default timeout would end the sentinel task, and a retry would run a failed step twice. */
   void overrideDefaults() {
     if (spec().path("templateDefaults").has("timeout")) {
       spec().withObjectProperty("templateDefaults").put("timeout", NO_TIMEOUT);
@@ -218,7 +210,6 @@ record RunWorkflow(Workflow resource) {
     return !spec().path("shutdown").asText().isEmpty();
   }
 
-  /** Whether the workflow is labelled with its run's final state. */
   boolean isClosed() {
     return resource.getMetadata().getLabels().containsKey(END_LABEL);
   }

@@ -30,20 +30,15 @@ public interface Runs {
   /** Whether the run was cancelled or timed out, but has not ended yet. */
   boolean isStopping(RunId run);
 
-  /**
-   * Whether the run's workflow is expected to exist: a step of the run has executed, and no attempt
-   * has yet reported that the workflow was deleted.
-   */
+  /** Whether the workflow should exist: a step has run, and no attempt has reported deletion. */
   boolean hasWorkflow(RunId run);
 
   /** Cancels the run and all its tasks, unless it has ended. */
   void cancel(RunId run, String why);
 
   /**
-   * Retries a finished run, at most once per requesting workflow.
-   *
-   * @param whole whether to rerun the successful tasks too
-   * @return the result, as a message for users
+   * Retries a finished run, at most once per requesting workflow, and returns a message for users.
+   * With {@code whole}, the successful tasks run again too.
    */
   String retry(RunId run, boolean whole, String workflow);
 }

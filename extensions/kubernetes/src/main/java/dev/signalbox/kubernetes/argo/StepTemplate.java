@@ -24,12 +24,7 @@ record StepTemplate(ObjectNode json) {
   /** The user of Argo's non-root executor image. */
   private static final long EXECUTOR_USER = 8737;
 
-  /**
-   * Builds the steps of an attempt.
-   *
-   * @param statements the result of {@link Runs#steps}
-   * @param adapt is applied to the pod of each step
-   */
+  /** Builds an attempt's steps from the result of {@link Runs#steps}. */
   static List<StepTemplate> of(PodSpecs specs, List<Integer> statements, UnaryOperator<Pod> adapt)
       throws CannotRunException {
     // Argo rejects names that start with a digit.
@@ -108,9 +103,7 @@ record StepTemplate(ObjectNode json) {
     return json.has("timeout");
   }
 
-  /**
-   * Whether Argo created the pod for this step in this workflow, rather than in a resubmitted copy.
-   */
+  /** Whether Argo created the pod for this step here, and not in a resubmitted workflow. */
   boolean hasMade(Pod pod, RunWorkflow workflow) {
     return name().equals(pod.getMetadata().getAnnotations().get(STEP_ANNOTATION))
         && pod.hasOwnerReferenceFor(workflow.resource());

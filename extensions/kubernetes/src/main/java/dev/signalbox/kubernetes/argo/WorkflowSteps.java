@@ -30,10 +30,7 @@ import java.util.function.UnaryOperator;
 /** An attempt as steps in the workflow of its run. */
 record WorkflowSteps(Workflows workflows, Pods pods, Runs runs, AttemptKey key, String name)
     implements Workload {
-  /**
-   * The size limit of a workflow's spec. It leaves room for the workflow's status below 1 MiB, the
-   * size at which Argo starts to compress the status.
-   */
+  /** Leaves room for the workflow's status below 1 MiB, where Argo starts to compress it. */
   private static final int SPEC_CHARS_MAX = 640 * 1024;
 
   private static final Duration CONTROLLER_TIMEOUT = Duration.ofSeconds(30);
@@ -215,10 +212,7 @@ record WorkflowSteps(Workflows workflows, Pods pods, Runs runs, AttemptKey key, 
     return after;
   }
 
-  /**
-   * Handles a failed step. Disables the attempt's steps, because Argo recreates a pod that is
-   * deleted before Argo has seen it run.
-   */
+  /** Withdraws the steps, because Argo recreates a pod deleted before Argo has seen it run. */
   @Override
   public Outcome failed(int index, Outcome outcome) {
     deleteSecret();
@@ -247,10 +241,7 @@ record WorkflowSteps(Workflows workflows, Pods pods, Runs runs, AttemptKey key, 
     return end.with(Map.of(SqlSteps.RESUME_VALUE, Integer.toString(statement)));
   }
 
-  /**
-   * Finds the first step that has not succeeded. Argo continues to run steps while servers are
-   * down.
-   */
+  /** The first step that has not succeeded. Argo keeps running steps while servers are down. */
   private int firstUndone(int from, RunWorkflow workflow) {
     List<Pod> succeeded = pods.ofTask(key).stream().filter(Pods::hasSucceeded).toList();
     Predicate<StepTemplate> done =
@@ -274,10 +265,7 @@ record WorkflowSteps(Workflows workflows, Pods pods, Runs runs, AttemptKey key, 
     pods.client().secrets().inNamespace(pods.namespace()).withName(name).delete();
   }
 
-  /**
-   * Returns the workflow's URL in Argo's UI. To avoid repeating it, only the first attempt of a
-   * task without upstream steps gets one.
-   */
+  /** The URL in Argo's UI. To avoid repeats, only first attempts without upstream steps get it. */
   @Override
   public Optional<String> link() {
     return workflows

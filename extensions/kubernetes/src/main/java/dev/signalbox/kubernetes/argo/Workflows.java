@@ -45,10 +45,7 @@ public final class Workflows implements Workload.Kind {
   private static final int LOCKS = 64;
   private static final int INVALID = 422;
 
-  /**
-   * The number of steps that a workflow can have without checking the installed CRD. Argo 4's
-   * default CRDs allow 200 templates, and the DAG and its end-of-run task take two.
-   */
+  /** Argo 4's default CRDs allow 200 templates, and the DAG and its end-of-run task take two. */
   private static final int ALWAYS_ALLOWED_STEPS = 198;
 
   private final ArgoConfig config;
@@ -74,11 +71,7 @@ public final class Workflows implements Workload.Kind {
     return new WorkflowSteps(this, pods, runs, key, name);
   }
 
-  /**
-   * Suspends or resumes the start of a run's further steps.
-   *
-   * @return false if the run has no workflow
-   */
+  /** Suspends or resumes the start of further steps. Returns false if there is no workflow. */
   public boolean suspend(RunId run, boolean suspended) throws IOException {
     try {
       return change(run, workflow -> workflow.suspend(suspended)).isPresent();
@@ -96,10 +89,7 @@ public final class Workflows implements Workload.Kind {
     return config;
   }
 
-  /**
-   * Returns the workflow's name. Kubernetes rejects duplicate names, so a run has only one
-   * workflow.
-   */
+  /** Kubernetes rejects duplicate names, so a run has only one workflow. */
   String name(RunId run) {
     return "signalbox-" + pods.cluster() + "-" + run;
   }
@@ -133,9 +123,9 @@ public final class Workflows implements Workload.Kind {
         requireRoom(run);
         Map<String, String> labels =
             Map.of(PodSpecs.CLUSTER_LABEL, pods.cluster(), PodSpecs.RUN_LABEL, run.toString());
-        RunWorkflow made = RunWorkflow.empty(name(run), labels, job + " " + run);
-        change.accept(made);
-        return new RunWorkflow(api().resource(made.resource()).create());
+        RunWorkflow created = RunWorkflow.empty(name(run), labels, job + " " + run);
+        change.accept(created);
+        return new RunWorkflow(api().resource(created.resource()).create());
       } catch (KubernetesClientException e) {
         if (e.getCode() == Pods.NOT_FOUND) {
           throw new CannotRunException(
@@ -177,11 +167,11 @@ public final class Workflows implements Workload.Kind {
         if (found == null) {
           return Optional.empty();
         }
-        List<Object> before = ours(found);
+        List<Object> before = specAndAnnotations(found);
         change.accept(new RunWorkflow(found));
         try {
           return Optional.of(
-              new RunWorkflow(before.equals(ours(found)) ? found : api().resource(found).update()));
+              new RunWorkflow(before.equals(specAndAnnotations(found)) ? found : api().resource(found).update()));
         } catch (KubernetesClientException e) {
           // Retry on a conflict: Argo or another server has updated the workflow.
           if (e.getCode() != Pods.CONFLICT) {
@@ -193,7 +183,7 @@ public final class Workflows implements Workload.Kind {
   }
 
   /** Copies the workflow's spec and annotations, to detect whether an update changed them. */
-  private static List<Object> ours(Workflow workflow) {
+  private static List<Object> specAndAnnotations(Workflow workflow) {
     return List.of(
         workflow.getSpec().deepCopy(), Map.copyOf(workflow.getMetadata().getAnnotations()));
   }

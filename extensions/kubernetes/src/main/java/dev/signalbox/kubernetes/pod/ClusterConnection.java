@@ -124,8 +124,7 @@ final class ClusterConnection implements AutoCloseable {
   private KubernetesClient build(Kubeconfig kubeconfig, Credentials next)
       throws IOException, GeneralSecurityException {
     Config config = kubeconfig.client();
-    // Allow the client library a few retries, because it honours Retry-After. Longer outages are
-    // handled by the callers' own retries.
+    // The library's few retries honour Retry-After. Callers retry through longer outages.
     config.setRequestRetryBackoffLimit(CALL_RETRIES);
     if (!next.token().isEmpty()) {
       config.setOauthTokenProvider(this::token);

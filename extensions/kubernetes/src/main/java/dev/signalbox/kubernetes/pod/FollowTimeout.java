@@ -9,10 +9,7 @@ final class FollowTimeout implements Predicate<Duration> {
   /** A running pod's stream is reopened after this much silence, in case it was disconnected. */
   private static final Duration WHILE_RUNNING = Duration.ofMinutes(2);
 
-  /**
-   * The silence allowed after the pod's end. Earlier silence does not count, because the log of a
-   * deleted pod cannot be read again.
-   */
+  /** Silence before the pod's end does not count: a deleted pod's log cannot be read again. */
   private static final Duration AFTER_END = Duration.ofSeconds(2);
 
   private final BooleanSupplier podHasEnded;
@@ -29,8 +26,7 @@ final class FollowTimeout implements Predicate<Duration> {
       return silence.compareTo(WHILE_RUNNING) > 0;
     }
     if (silence.compareTo(silenceBeforeEnd) < 0) {
-      // The silence got shorter, so data has arrived since the pod ended. All of the current
-      // silence therefore counts.
+      // The silence got shorter, so data has arrived since the pod ended.
       silenceBeforeEnd = Duration.ZERO;
     }
     return silence.minus(silenceBeforeEnd).compareTo(AFTER_END) > 0;

@@ -45,7 +45,6 @@ final class GuardedStream extends FilterInputStream {
     return await(task, giveUp);
   }
 
-  /** Waits for the future, and cancels it once {@code giveUp} returns true. */
   static <T> T await(Future<T> result, Predicate<Duration> giveUp) throws IOException {
     long startNs = System.nanoTime();
     try {

@@ -26,10 +26,8 @@ import org.jspecify.annotations.Nullable;
  */
 record Kubeconfig(Config client, Cluster cluster, AuthInfo user, Path directory) {
   /**
-   * Reads a kubeconfig.
-   *
-   * @param file empty for {@code KUBECONFIG}, {@code ~/.kube/config} or the pod's service account
-   * @throws IOException if it cannot be used, with a message for users
+   * Reads the file, or else {@code KUBECONFIG}, {@code ~/.kube/config} or the pod's service
+   * account. An exception has a message for users.
    */
   static Kubeconfig read(Optional<Path> file) throws IOException {
     List<File> files =

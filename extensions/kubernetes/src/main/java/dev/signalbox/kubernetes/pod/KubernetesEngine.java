@@ -44,12 +44,8 @@ import java.util.function.Predicate;
 public final class KubernetesEngine implements Engine {
 
   /**
-   * The engine's settings.
-   *
-   * @param worker the worker's id
-   * @param directory the worker's directory
-   * @param outputBytesMax the limit on an attempt's stored output
-   * @param runHasEnded tests whether a run is known to have ended; only servers know that
+   * The worker's settings. {@code outputBytesMax} limits each attempt's stored output. Only on a
+   * server can {@code runHasEnded} be true.
    */
   public record Config(
       KubernetesConfig place,
@@ -59,10 +55,7 @@ public final class KubernetesEngine implements Engine {
       SqlContainers sql,
       Predicate<RunId> runHasEnded) {}
 
-  /**
-   * How much a SQL task may write to its pod's log. It is well below 10 MiB, at which a kubelet by
-   * default rotates the log, and unread results would be lost.
-   */
+  /** Well below 10 MiB, where a kubelet by default rotates the log and loses unread results. */
   private static final int SQL_LOG_BYTES_MAX = 4 * 1024 * 1024;
 
   private static final long LEFTOVERS_ROUND_MS = TimeUnit.MINUTES.toMillis(5);
@@ -79,11 +72,7 @@ public final class KubernetesEngine implements Engine {
   private final Map<AttemptKey, Workspace> workspaces = new ConcurrentHashMap<>();
   private final LeaseDeadline lease = new LeaseDeadline();
 
-  /**
-   * Creates the engine, which closes {@code pods} and {@code workflows} when it is closed.
-   *
-   * @param workflows provides the workloads of attempts that run on Argo
-   */
+  /** The engine takes ownership of {@code pods} and {@code workflows}, and closes them. */
   public KubernetesEngine(
       Config config, Pods pods, Workload.Kind workflows, AttemptListener listener) {
     this(config, pods, workflows, listener, LEFTOVERS_ROUND_MS);
@@ -123,8 +112,7 @@ public final class KubernetesEngine implements Engine {
               .addToContainers()
               .endSpec()
               .build();
-      // Reject unknown fields. Kubernetes would silently ignore a misspelled one, such as
-      // nodeSelector, and run the pod on any node.
+      // Kubernetes would silently ignore a misspelled field, such as nodeSelector.
       Set<String> unknown = new TreeSet<>(pod.getAdditionalProperties().keySet());
       unknown.addAll(pod.getSpec().getAdditionalProperties().keySet());
       pod.getSpec()
@@ -219,10 +207,7 @@ public final class KubernetesEngine implements Engine {
     return new PodAttempt(tools, key, name, workload, note);
   }
 
-  /**
-   * Extends the worker's lease. An attempt whose lease has expired creates no pod, but existing
-   * pods keep running so that other workers can take them over.
-   */
+  /** Without a lease no pod is created, but existing ones keep running for others to adopt. */
   @Override
   public void renew(long endNs) {
     lease.renew(endNs);

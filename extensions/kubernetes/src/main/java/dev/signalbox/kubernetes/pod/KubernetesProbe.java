@@ -63,11 +63,7 @@ public final class KubernetesProbe {
     this.namespace = namespace;
   }
 
-  /**
-   * Queries the API server's version and permissions, on a new connection.
-   *
-   * @throws IOException with a message for users
-   */
+  /** Uses a new connection. An exception has a message for users. */
   public static Facts ask(KubernetesConfig place, boolean argo) throws IOException {
     try (var connection = new ClusterConnection(place.kubeconfig(), _ -> {})) {
       return new KubernetesProbe(connection.client(), place.namespace()).ask(argo);

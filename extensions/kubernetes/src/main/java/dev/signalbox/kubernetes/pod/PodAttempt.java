@@ -47,12 +47,7 @@ final class PodAttempt {
   /** After this time a pod is reported as waiting, even if Kubernetes gives no reason. */
   private static final long WAITS_MS = 5_000;
 
-  /**
-   * What all attempts share.
-   *
-   * @param secrets the values to mask, for the attempts that have any
-   * @param workspaces for the attempts that receive or produce files
-   */
+  /** What all attempts share. Only attempts with secrets to mask, or files, are in the maps. */
   record Tools(
       Pods pods,
       AttemptNotes notes,
@@ -129,7 +124,6 @@ final class PodAttempt {
     thread.close();
   }
 
-  /** As {@link dev.signalbox.worker.engine.Engine#stop}. */
   void stop(AttemptState as, long afterMs) {
     if (thread.requestStop(as, afterMs)) {
       stopIfAsked();
@@ -190,8 +184,7 @@ final class PodAttempt {
         if (rejected.isPresent() && ++rejections == REJECTIONS_MAX) {
           return rejected.get();
         }
-        // Report an outage and back off, unless the exception came from closing the client during
-        // shutdown.
+        // Closing the client during shutdown also throws, and is not an outage.
         if (!thread.isClosed()) {
           reportedReason = "";
           thread.awaitEngine("Kubernetes", cause(e), e, backoff);
@@ -284,15 +277,15 @@ final class PodAttempt {
     try {
       workload.create(wanted, adoption);
     } catch (KubernetesClientException e) {
-      String said = Pods.errorMessage(e);
-      if (said.contains("exceeded quota") || said.contains("status unknown for quota")) {
-        throw new Workload.NotYetException("a quota is exhausted: " + said);
+      String message = Pods.errorMessage(e);
+      if (message.contains("exceeded quota") || message.contains("status unknown for quota")) {
+        throw new Workload.NotYetException("a quota is exhausted: " + message);
       }
       if (Pods.isRetryable(e)) {
         throw e;
       }
       throw new CannotRunException(
-          ErrorCode.CONTAINER_REJECTED, "Kubernetes rejected the pod: " + said);
+          ErrorCode.CONTAINER_REJECTED, "Kubernetes rejected the pod: " + message);
     }
     specs = Optional.empty();
     // Repeat a stop request that arrived before the pods existed.
@@ -317,8 +310,7 @@ final class PodAttempt {
           output.explain(end.outcome().orElseGet(() -> Outcome.lost(PodState.REMOVED)));
       outcome = ValuesReader.orFailure(outcome, end.message().addTo(outcome, tools.secrets(key)));
       outcome = files.isPresent() ? files.get().addTo(outcome) : outcome;
-      // A requested stop (cancel or timeout) overrides the outcome only if deleting the pod is what
-      // ended it. A pod that had already finished keeps its own outcome.
+      // A cancellation or timeout overrides the outcome only if deleting the pod ended it.
       return end.deleted() ? unlessStopped(outcome) : outcome;
     } finally {
       files.ifPresent(PodFiles::close);
@@ -372,10 +364,7 @@ final class PodAttempt {
     }
   }
 
-  /**
-   * Reports why the pod is pending, once per reason. Text after the colon has changing numbers, and
-   * is not compared.
-   */
+  /** Reports each reason once. Text after the colon has changing numbers, so is not compared. */
   private void waits(String why, PodOutput output) throws InterruptedException {
     String reason = why.split(":", 2)[0];
     if (!reason.equals(reportedReason) && thread.requestedStop().isEmpty()) {

@@ -34,16 +34,11 @@ final class PodFiles implements AutoCloseable {
   private static final String ENDED = Workspace.CONTAINER_HOME + "/ended";
   private static final String COLLECTED = Workspace.CONTAINER_HOME + "/collected";
 
-  /**
-   * Falls back to whole seconds, because some implementations of {@code sleep} reject fractions.
-   */
+  /** Falls back to whole seconds, because some versions of {@code sleep} reject fractions. */
   private static final String AWAIT =
       "await() { until [ -e $1 ]; do sleep 0.1 2>/dev/null || sleep 1; done; }\n";
 
-  /**
-   * The start of the wrapper script: waits until the files have been copied into the pod, and
-   * enters the working directory. It traps TERM, because process 1 ignores unhandled signals.
-   */
+  /** Starts the wrapper script. It traps TERM, because process 1 ignores unhandled signals. */
   private static final String BEFORE =
       AWAIT
           + """

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  */
 final class PodLeftovers implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PodLeftovers.class);
-  private static final long OTHERS_KEPT_MS = TimeUnit.DAYS.toMillis(7);
+  private static final long ABANDONED_AFTER_MS = TimeUnit.DAYS.toMillis(7);
   private static final long RETRY_MS = 5_000;
 
   private final Pods pods;
@@ -32,17 +32,11 @@ final class PodLeftovers implements AutoCloseable {
   private final ScheduledExecutorService thread = new Scheduler("pod-leftovers");
 
   /**
-   * This worker's pods that had no attempt at the last scan. The next scan deletes them, unless an
-   * attempt has taken them over.
+   * This worker's pods that the last scan found unused. The next deletes them if they still are.
    */
   private Set<String> unwanted = Set.of();
 
-  /**
-   * Creates the cleaner.
-   *
-   * @param wanted tests whether a pod name belongs to an attempt that is still tracked
-   * @param roundMs the interval between scans
-   */
+  /** {@code wanted} tests whether a pod name belongs to an attempt that is still tracked. */
   PodLeftovers(
       Pods pods,
       Owner owner,
@@ -57,7 +51,7 @@ final class PodLeftovers implements AutoCloseable {
   }
 
   void begin() {
-    var _ = thread.scheduleWithFixedDelay(this::look, 0, roundMs, TimeUnit.MILLISECONDS);
+    var _ = thread.scheduleWithFixedDelay(this::scan, 0, roundMs, TimeUnit.MILLISECONDS);
     var _ = thread.scheduleWithFixedDelay(this::endOrphans, 0, RETRY_MS, TimeUnit.MILLISECONDS);
   }
 
@@ -94,7 +88,7 @@ final class PodLeftovers implements AutoCloseable {
     }
   }
 
-  private void look() {
+  private void scan() {
     Set<String> before = unwanted;
     unwanted = new HashSet<>();
     try {
@@ -102,8 +96,7 @@ final class PodLeftovers implements AutoCloseable {
         String name = pod.getMetadata().getName();
         boolean own =
             owner.worker().equals(pod.getMetadata().getLabels().get(PodSpecs.WORKER_LABEL));
-        // Skip pods that an attempt still uses, and pods of Argo workflows, which are deleted with
-        // their workflow.
+        // The pods of Argo workflows are deleted with their workflow.
         if (wanted.test(name) || !PodSpecs.workload(pod).equals(name)) {
           continue;
         }
@@ -122,7 +115,7 @@ final class PodLeftovers implements AutoCloseable {
 
   private static boolean isAbandoned(Pod pod) {
     long endedMs = PodState.of(pod).endedMs();
-    return endedMs > 0 && endedMs < System.currentTimeMillis() - OTHERS_KEPT_MS;
+    return endedMs > 0 && endedMs < System.currentTimeMillis() - ABANDONED_AFTER_MS;
   }
 
   @Override

@@ -20,11 +20,9 @@ import java.util.function.LongConsumer;
  */
 final class PodLog {
   private static final int TIME_CHARS_MAX = 40;
-  private static final int SAID_CHARS_MAX = 500;
+  private static final int ERROR_CHARS_MAX = 500;
 
-  /**
-   * A lower bound on the time that a log file covers: the kubelet checks for rotation every 10 s.
-   */
+  /** The least time that a log file covers: the kubelet checks for rotation every 10 s. */
   private static final Duration FILE_SPAN_MIN = Duration.ofSeconds(5);
 
   /** The kubelet does not rotate a log below this size, so no lines can be lost before it. */
@@ -41,7 +39,6 @@ final class PodLog {
   /** The number of lines seen with each recent timestamp. */
   private final SequencedMap<String, Integer> recentTimes = new LinkedHashMap<>();
 
-  /** The greatest timestamp seen. */
   private Instant latest = Instant.MIN;
 
   /** The raw timestamp of the current line; empty before the first line. */
@@ -69,12 +66,7 @@ final class PodLog {
     private static final long serialVersionUID = 1;
   }
 
-  /**
-   * Creates a reader at the start of the log.
-   *
-   * @param first the log's first timestamp if it was read before, or empty
-   * @param begins receives the timestamp of the first line
-   */
+  /** Starts at the log's beginning. {@code begins} receives the first line's timestamp. */
   PodLog(String first, Consumer<String> begins) {
     this.first = first;
     this.begins = begins;
@@ -100,11 +92,7 @@ final class PodLog {
     return time.isEmpty() ? "" : Instant.parse(time).minus(DISORDER_MAX).toString();
   }
 
-  /**
-   * Copies new lines until the stream ends.
-   *
-   * @param grown receives the output's length whenever no more data is available
-   */
+  /** Copies new lines to the stream's end. {@code grown} gets the output's length when idle. */
   void copy(InputStream log, LogSink to, LongConsumer grown)
       throws IOException, InterruptedException {
     byte[] bytes = new byte[FrameCodec.LOG_BYTES_MAX];
@@ -196,7 +184,7 @@ final class PodLog {
   }
 
   private static String text(byte[] bytes, int from, int count) {
-    int length = Math.min(count - from, SAID_CHARS_MAX);
+    int length = Math.min(count - from, ERROR_CHARS_MAX);
     return new String(bytes, from, length, StandardCharsets.UTF_8);
   }
 

@@ -50,10 +50,7 @@ final class PodOutput implements AutoCloseable {
    */
   private boolean mayWait = true;
 
-  /**
-   * Receives the log of a non-SQL task. All reads share this sink, because a line may be split
-   * between two of them.
-   */
+  /** The sink for a non-SQL task. All reads share it, because a line may span two of them. */
   private final LogSink commandLines;
 
   PodOutput(PodAttempt.Tools tools, AttemptKey key, Workload workload, PodNote note)
@@ -128,11 +125,10 @@ final class PodOutput implements AutoCloseable {
         }
         LOG.debug("attempt={} action=read cause=\"{}\"", key, e.toString());
         if (followed && now.deleted()) {
-          // The read failed because the log was deleted with the pod. An earlier read already
-          // followed it to its end, so nothing is lost.
+          // The log was deleted with the pod, but an earlier read has followed it to its end.
           break;
         }
-        if (now.isOver() && isForGood(pod, ++tries)) {
+        if (now.isOver() && shouldGiveUp(pod, ++tries)) {
           say(
               ErrorCode.CONTAINER_OUTPUT_LOST.message(
                   "cannot read the end of the pod's log: " + e.getMessage()));
@@ -145,10 +141,8 @@ final class PodOutput implements AutoCloseable {
     }
   }
 
-  /**
-   * Whether to give up on the log. Calls the API server first, so that outages do not use up tries.
-   */
-  private boolean isForGood(WatchedPod pod, int tries) throws InterruptedException {
+  /** Calls the API server first, so that outages do not use up tries. */
+  private boolean shouldGiveUp(WatchedPod pod, int tries) throws InterruptedException {
     if (tools.pods().state(pod.name()).phase() == Phase.GONE || tries == LOG_TRIES) {
       return true;
     }
@@ -257,8 +251,7 @@ final class PodOutput implements AutoCloseable {
           ? outcome.because(writer.lastError())
           : SqlLog.checked(outcome, note.get().progress().whole());
     }
-    // Repeat the warning about lines lost to log rotation in the outcome's message, because the
-    // output size limit may have cut it from the task's output.
+    // Repeat the warning here, because the output size limit may have cut it from the log.
     return log.hasGap() && outcome.message().isEmpty() ? outcome.because(GAP) : outcome;
   }
 

@@ -17,8 +17,7 @@ final class PodResources {
   private PodResources() {}
 
   static void addTo(ContainerBuilder main, TaskSpec task) {
-    // Drop the task's limit on the number of processes. A pod spec cannot express it; only the
-    // kubelet's configuration can.
+    // A pod spec cannot limit the number of processes; only the kubelet's configuration can.
     Resources asked = task.get(TaskOption.RESOURCES).with(Resources.PROCESSES, 0);
     Resources all =
         asked

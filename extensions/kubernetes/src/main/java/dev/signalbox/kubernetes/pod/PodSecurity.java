@@ -22,16 +22,11 @@ public final class PodSecurity {
 
   private PodSecurity() {}
 
-  /** Whether the API server has rejected a pod for violating the {@code restricted} standard. */
   public static boolean isViolation(KubernetesClientException e) {
     return Pods.errorMessage(e).contains("violates PodSecurity \"restricted");
   }
 
-  /**
-   * Adds the missing {@code restricted} settings, and keeps those of the template and the task.
-   *
-   * @param anyUser whether the image is known to work with any user
-   */
+  /** Adds only missing settings. {@code anyUser} means that the image works with any user. */
   public static Pod restrict(Pod pod, boolean anyUser) {
     PodSpec spec = pod.getSpec();
     PodSecurityContext all =
@@ -68,7 +63,6 @@ public final class PodSecurity {
     return pod;
   }
 
-  /** Adds the missing {@code restricted} settings to one container. */
   public static Container restrict(Container container) {
     SecurityContext own =
         Objects.requireNonNullElseGet(container.getSecurityContext(), SecurityContext::new);

@@ -90,17 +90,11 @@ public record PodSpecs(
   /** The prefix of the numbered Secret keys that hold the job's files. */
   private static final String FILE = "file-";
 
-  /** Where a task finds the job's files. */
   static final String ASSETS_DIRECTORY = DIRECTORY + "/" + ASSETS;
 
   private static final int EXECUTABLE = 0755;
 
-  /**
-   * Identifies the owner of pods.
-   *
-   * @param cluster distinguishes Signalbox clusters that share a namespace
-   * @param worker the worker's id
-   */
+  /** The owner of pods. {@code cluster} distinguishes Signalbox clusters in one namespace. */
   public record Owner(String cluster, String worker) {
     /** Returns the attempt's pod name, using only characters that Kubernetes allows. */
     String pod(AttemptKey key, int number) {
@@ -130,7 +124,6 @@ public record PodSpecs(
         .getOrDefault(WORKLOAD_ANNOTATION, pod.getMetadata().getName());
   }
 
-  /** The run that a pod or a workflow belongs to. */
   public static Optional<RunId> run(HasMetadata object) {
     return RunId.parse(object.getMetadata().getLabels().getOrDefault(RUN_LABEL, "")).stream()
         .mapToObj(RunId::new)
@@ -220,7 +213,6 @@ public record PodSpecs(
     }
   }
 
-  /** Returns the task's container, initialized from the template. */
   private static ContainerBuilder main(PodBuilder template) {
     return template.buildSpec().getContainers().stream()
         .filter(each -> CONTAINER.equals(each.getName()))
@@ -279,7 +271,6 @@ public record PodSpecs(
     context.endSecurityContext();
   }
 
-  // ---- program, files and environment ----
 
   private void program(ContainerBuilder main, Container asked) {
     List<String> argv = argv();
@@ -322,10 +313,7 @@ public record PodSpecs(
     return files;
   }
 
-  /**
-   * Returns the key under which the Kubernetes Secret stores a file. Most keys are numbered. An
-   * identity token's key is derived from its variable, so that any worker can find and renew it.
-   */
+  /** A file's key in the Secret. A token's follows its variable, so any worker can renew it. */
   private String fileKey(String path, int index) {
     return order.task().get(TaskOption.IDENTITY).tokens().keySet().stream()
         .filter(variable -> path.equals(ASSETS + "/" + AttemptOrder.secretPath(variable)))
@@ -369,17 +357,12 @@ public record PodSpecs(
         || isInSecret(script.text());
   }
 
-  /**
-   * Escapes dollar signs, because Kubernetes expands {@code $(NAME)} in arguments and variables.
-   */
+  /** Escapes dollar signs: Kubernetes expands {@code $(NAME)} in arguments and variables. */
   private static String literal(String text) {
     return text.replace("$", "$$");
   }
 
-  /**
-   * Whether a value must go into the Secret. Argo expands double braces and has no escape for them,
-   * but it does not read Secrets.
-   */
+  /** Argo expands double braces and has no escape for them, but it does not read Secrets. */
   private boolean isInSecret(String text) {
     return secrets.stream().anyMatch(text::contains)
         || (Engines.isInWorkflow(order.task())
@@ -412,7 +395,6 @@ public record PodSpecs(
     return List.copyOf(env.values());
   }
 
-  // ---- mounts and secrets ----
 
   private static void mounts(ContainerBuilder main, Container asked, List<Volume> volumes) {
     for (String mount : asked.mounts()) {

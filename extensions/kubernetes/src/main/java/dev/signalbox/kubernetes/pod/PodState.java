@@ -44,7 +44,6 @@ record PodState(
     WAITS,
     RUNS,
     ENDED,
-    /** There is no such pod any more. */
     GONE
   }
 
@@ -59,7 +58,7 @@ record PodState(
   static final PodState GONE = unended(Phase.GONE, "", false, 0);
 
   /** Status reasons which mean that Kubernetes ended the pod, through no fault of the task. */
-  private static final Set<String> TAKEN_AWAY =
+  private static final Set<String> DISRUPTIONS =
       Set.of("Evicted", "Preempting", "NodeLost", "NodeShutdown", "Terminated", "NodeAffinity");
 
   /** A kubelet has rejected a pod that was scheduled to it. */
@@ -159,10 +158,7 @@ record PodState(
     return ended == null || Objects.requireNonNullElse(ended.getExitCode(), -1) > SIGNALS;
   }
 
-  /**
-   * Whether deletion ended the pod. A program may exit with 0 on SIGTERM without finishing its
-   * work.
-   */
+  /** Whether deletion ended the pod. A program may exit with 0 on SIGTERM without finishing. */
   private static boolean wasRemoved(Pod pod, @Nullable ContainerStateTerminated ended) {
     long dueMs = time(pod.getMetadata().getDeletionTimestamp());
     long graceMs =
@@ -197,7 +193,7 @@ record PodState(
   private static Outcome outcome(Pod pod, @Nullable ContainerStateTerminated ended) {
     PodStatus status = pod.getStatus();
     String reason = text(status.getReason());
-    if (TAKEN_AWAY.contains(reason)
+    if (DISRUPTIONS.contains(reason)
         || REJECTED.matcher(reason).matches()
         || text(status.getMessage()).startsWith("Pod was rejected")) {
       return Outcome.lost(

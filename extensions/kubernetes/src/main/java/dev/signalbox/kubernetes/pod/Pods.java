@@ -84,15 +84,15 @@ public final class Pods implements AutoCloseable {
     }
   }
 
-  private void beginWatch(KubernetesClient made) {
+  private void beginWatch(KubernetesClient client) {
     // Clear the cache: the watch of a previous client may have missed a pod's deletion.
     watched.clear();
     SharedIndexInformer<Pod> watch =
-        made.pods()
+        client.pods()
             .inNamespace(namespace)
             .withLabel(PodSpecs.CLUSTER_LABEL, cluster)
             .runnableInformer(0)
-            .exceptionHandler((begun, problem) -> !closed && !made.getHttpClient().isClosed())
+            .exceptionHandler((begun, problem) -> !closed && !client.getHttpClient().isClosed())
             .addEventHandler(new Changes());
     // Do not wait for the result. The watch starts as soon as the API server responds.
     var _ = watch.start();
@@ -116,14 +116,11 @@ public final class Pods implements AutoCloseable {
     return String.valueOf(e.getStatus() == null ? e.getMessage() : e.getStatus().getMessage());
   }
 
-  /**
-   * Whether RBAC denied the call. An API server that has just started denies all calls this way.
-   */
+  /** Whether RBAC denied the call, as an API server that has just started does for all calls. */
   static boolean lacksRight(KubernetesClientException e) {
     return e.getCode() == FORBIDDEN && errorMessage(e).matches("(?s).* cannot \\w+ resource .*");
   }
 
-  /** Whether the same call may succeed later. */
   static boolean isRetryable(KubernetesClientException e) {
     int code = e.getCode();
     return lacksRight(e)
@@ -134,14 +131,11 @@ public final class Pods implements AutoCloseable {
         || code >= SERVER_ERRORS;
   }
 
-  /** Whether the worker has no credentials, or the API server rejects them. */
   static boolean lacksCredentials(KubernetesClientException e) {
     return e instanceof ClusterConnection.UnusableException || e.getCode() == UNAUTHORIZED;
   }
 
-  /**
-   * Returns the client, blocking until it has loaded. A certificate renewal replaces the client.
-   */
+  /** Blocks until the client has loaded. A certificate renewal replaces the client. */
   public KubernetesClient client() {
     return connection.client();
   }
@@ -149,20 +143,20 @@ public final class Pods implements AutoCloseable {
   private final class Changes implements ResourceEventHandler<Pod> {
     @Override
     public void onAdd(Pod pod) {
-      tell(pod, PodState.of(pod));
+      publish(pod, PodState.of(pod));
     }
 
     @Override
     public void onUpdate(Pod before, Pod pod) {
-      tell(pod, PodState.of(pod));
+      publish(pod, PodState.of(pod));
     }
 
     @Override
     public void onDelete(Pod pod, boolean unseen) {
-      tell(pod, PodState.GONE);
+      publish(pod, PodState.GONE);
     }
 
-    private void tell(Pod pod, PodState state) {
+    private void publish(Pod pod, PodState state) {
       watched.compute(
           pod.getMetadata().getName(),
           (name, before) -> state.phase() == PodState.Phase.GONE ? null : pod);
@@ -183,7 +177,6 @@ public final class Pods implements AutoCloseable {
     return Optional.ofNullable(watched.get(name)).map(PodState::of);
   }
 
-  /** Returns all pods in the watch cache. */
   public Collection<Pod> watched() {
     return watched.values();
   }
@@ -198,11 +191,11 @@ public final class Pods implements AutoCloseable {
       if (e.getCode() != CONFLICT && e.getCode() != FORBIDDEN) {
         throw e;
       }
-      Pod there = pods().withName(pod.getMetadata().getName()).get();
-      if (there == null) {
+      Pod existing = pods().withName(pod.getMetadata().getName()).get();
+      if (existing == null) {
         throw e;
       }
-      return there;
+      return existing;
     }
   }
 
@@ -279,8 +272,7 @@ public final class Pods implements AutoCloseable {
 
   /** Requests the pod's deletion. The watch reports when it is gone. */
   void delete(String name, long graceSeconds) {
-    // Use a grace period of at least one second. With 0, the API server would remove the pod object
-    // at once, while its processes may still run.
+    // With 0, the API server would remove the pod object while its processes may still run.
     long seconds = Math.max(1, graceSeconds);
     pods().withName(name).withGracePeriod(seconds).delete();
   }
@@ -301,9 +293,7 @@ public final class Pods implements AutoCloseable {
     return lives;
   }
 
-  /**
-   * Deletes the pods of the task's earlier attempts, which may still run although they are LOST.
-   */
+  /** Deletes the pods of the task's earlier attempts, which may still run although LOST. */
   public void endEarlier(PodSpecs specs) throws Workload.NotYetException {
     AttemptKey key = specs.order().key();
     boolean lives = false;
@@ -366,18 +356,11 @@ public final class Pods implements AutoCloseable {
     patchMetadata(name, Map.of("annotations", Map.of(key, value)));
   }
 
-  /** Lists this cluster's pods that have the labels. */
   List<Pod> list(Map<String, String> labels) {
     return pods().withLabel(PodSpecs.CLUSTER_LABEL, cluster).withLabels(labels).list().getItems();
   }
 
-  /**
-   * Opens a pod's log, with a timestamp on each line.
-   *
-   * @param since the timestamp to start at, or empty for all lines
-   * @param follow whether to stream until the pod ends
-   * @param giveUp as for {@link GuardedStream}
-   */
+  /** Opens a pod's log with a timestamp on each line, from {@code since} unless that is empty. */
   InputStream log(String name, String since, boolean follow, Predicate<Duration> giveUp)
       throws IOException {
     String address =
@@ -397,11 +380,11 @@ public final class Pods implements AutoCloseable {
       return body;
     }
     try (body) {
-      String said = new String(body.readNBytes(1_000), StandardCharsets.UTF_8);
+      String message = new String(body.readNBytes(1_000), StandardCharsets.UTF_8);
       if (response.code() == FORBIDDEN) {
-        throw new KubernetesClientException(said, FORBIDDEN, null);
+        throw new KubernetesClientException(message, FORBIDDEN, null);
       }
-      throw new IOException("status " + response.code() + ": " + said);
+      throw new IOException("status " + response.code() + ": " + message);
     }
   }
 

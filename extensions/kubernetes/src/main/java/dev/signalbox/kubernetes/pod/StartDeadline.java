@@ -8,10 +8,7 @@ import java.time.Duration;
 final class StartDeadline {
   private static final Duration ERROR_MAX = Duration.ofMinutes(1);
 
-  /**
-   * How long to tolerate transient image pull errors. It allows several pulls, since the kubelet's
-   * delay between them grows to five minutes.
-   */
+  /** Allows several pulls, since the kubelet's delay between them grows to five minutes. */
   private static final Duration TRANSIENT_PULL_ERROR_MAX = Duration.ofMinutes(15);
 
   private Duration lastWithoutError = Duration.ZERO;
@@ -19,12 +16,7 @@ final class StartDeadline {
   /** Whether the last image pull error was transient. ImagePullBackOff may not repeat its text. */
   private boolean transientPull;
 
-  /**
-   * Checks whether to keep waiting for the pod.
-   *
-   * @param waited the time since the first check
-   * @throws CannotRunException if the deadline has passed
-   */
+  /** Throws if the deadline has passed. {@code waited} is the time since the first check. */
   void check(PodState state, Duration waited) throws CannotRunException {
     if (!state.hopeless()) {
       lastWithoutError = waited;

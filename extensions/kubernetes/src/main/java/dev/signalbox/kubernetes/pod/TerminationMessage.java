@@ -7,11 +7,7 @@ import io.fabric8.kubernetes.api.model.PodSpec;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/**
- * A pod's termination message, which carries the task outputs.
- *
- * @param bytesMax the length at which Kubernetes silently truncates it
- */
+/** Carries a pod's task outputs. Kubernetes silently truncates it at {@code bytesMax}. */
 record TerminationMessage(String text, int bytesMax) {
   private static final int CONTAINER_BYTES_MAX = 4 * 1024;
 
@@ -32,7 +28,6 @@ record TerminationMessage(String text, int bytesMax) {
     return new TerminationMessage(text, Math.min(CONTAINER_BYTES_MAX, POD_BYTES_MAX / containers));
   }
 
-  /** Parses the task outputs and adds them to the outcome. */
   Outcome addTo(Outcome outcome, List<String> secrets) {
     byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
     if (bytes.length >= bytesMax) {

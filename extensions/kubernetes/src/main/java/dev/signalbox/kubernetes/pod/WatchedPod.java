@@ -14,7 +14,7 @@ final class WatchedPod implements AutoCloseable {
   WatchedPod(Pods pods, String name) {
     this.pods = pods;
     this.name = name;
-    unwatch = pods.watch(name, this::know);
+    unwatch = pods.watch(name, this::advance);
   }
 
   String name() {
@@ -25,10 +25,8 @@ final class WatchedPod implements AutoCloseable {
     return state;
   }
 
-  /**
-   * Only advances the phase, because an API response may be older than the watch. ENDED is final.
-   */
-  private synchronized void know(PodState next) {
+  /** Only advances the phase, as an API response may be older than the watch. ENDED is final. */
+  private synchronized void advance(PodState next) {
     if (state.phase() != Phase.ENDED && next.phase().compareTo(state.phase()) >= 0) {
       state = next;
       notifyAll();
@@ -38,9 +36,8 @@ final class WatchedPod implements AutoCloseable {
   /** Waits up to a second for this phase or a later one, and returns the current state. */
   PodState await(Phase phase) throws InterruptedException {
     if (!state().isOver()) {
-      // Look up the current state first: the watch may have reported it before this listener was
-      // added, or may not have started yet.
-      know(pods.watched(name).orElseGet(() -> pods.state(name)));
+      // The watch may have reported before this listener was added, or may not have started.
+      advance(pods.watched(name).orElseGet(() -> pods.state(name)));
     }
     long endNs = System.nanoTime() + WAIT_MS * 1_000_000;
     synchronized (this) {

@@ -20,9 +20,7 @@ public final class Centers implements Predictor {
     this.centers = centers;
   }
 
-  /**
-   * Computes the scaling of the training rows, and returns a model with one center at their mean.
-   */
+  /** Computes the rows' scaling, and returns a model with one center at their mean. */
   static Centers around(List<Matrix> batches, boolean standardize) {
     int width = batches.getFirst().columns();
     double[] means = new double[width];

@@ -30,10 +30,7 @@ import org.tribuo.provenance.SimpleDataSourceProvenance;
 
 /** Tribuo's k-means++, with several starts, a tolerance and cancellation. */
 public final class KMeans extends KMeansTrainer {
-  /**
-   * The convergence threshold for the centers' squared movement, relative to the mean variance, as
-   * in scikit-learn.
-   */
+  /** Convergence threshold: squared center movement over mean variance, as in scikit-learn. */
   private static final double TOLERANCE = 1e-4;
 
   /** Used to silence Tribuo's per-iteration log. The strong reference keeps the level in effect. */
@@ -102,8 +99,7 @@ public final class KMeans extends KMeansTrainer {
     ClusteringFactory factory = new ClusteringFactory();
     MutableDataset<ClusterID> points =
         new MutableDataset<>(new SimpleDataSourceProvenance("query", factory), factory);
-    // Tribuo sorts features by name. Give the columns names that are already in that order, so that
-    // the centers' coordinates stay in column order.
+    // Tribuo sorts features by name, so sorted names keep the coordinates in column order.
     String[] names =
         IntStream.range(0, scaling.width())
             .mapToObj(Integer::toString)
@@ -133,10 +129,7 @@ public final class KMeans extends KMeansTrainer {
     return Arrays.stream(vectors).map(DenseVector::toArray).toArray(double[][]::new);
   }
 
-  /**
-   * Moves the centers, unless they have converged or training was cancelled. Leaving them in place
-   * ends training, because Tribuo stops when no row changes its cluster.
-   */
+  /** Leaving the centers in place ends training: Tribuo stops when no row changes its cluster. */
   @Override
   protected void mStep(
       @Nullable ForkJoinPool pool,

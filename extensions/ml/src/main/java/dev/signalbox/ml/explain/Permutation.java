@@ -91,9 +91,7 @@ final class Permutation {
     return new Explanation(measure, measure, entries);
   }
 
-  /**
-   * Predicts the sample, after replacing these columns of row i with those of {@code donors[i]}.
-   */
+  /** Predicts the sample, with these columns of row i taken from {@code donors[i]}. */
   private float[] predict(List<Row> donors, int[] columns) throws SQLException {
     List<Row> rows = sample.rows();
     int width = sources.ofColumn().length;

@@ -8,10 +8,7 @@ import dev.signalbox.rows.output.Value;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * The INTO table of SHAP values: one column for each feature, as in SQLFlow, plus columns that
- * identify the row.
- */
+/** The INTO table of SHAP values: a column per feature, as in SQLFlow, and the row's keys. */
 final class ShapTable {
   private final List<String> classes;
   private final TypedRows rows;

@@ -13,7 +13,6 @@ record Arguments(Call call) {
   private static final Map<String, String> DELIMITERS =
       Map.of("comma", ",", "space", " ", "tab", "\t", "colon", ":", "semicolon", ";");
 
-  /** Requires from {@code min} to {@code max} arguments. */
   static Arguments of(Call call, int min, int max) {
     int count = call.arguments().size();
     if (count < min || count > max) {
@@ -63,7 +62,6 @@ record Arguments(Call call) {
     return get(index) instanceof Expression.ListOf list ? list.items() : List.of(get(index));
   }
 
-  /** A name or a string. */
   String word(int index) {
     return switch (get(index)) {
       case Expression.Name name -> name.text();

@@ -61,12 +61,7 @@ sealed interface Category {
     return (int) (checksum.getValue() % size);
   }
 
-  /**
-   * The values seen in training, sorted. Any other value has no category.
-   *
-   * @param hasNumbers whether any of the values is a number
-   * @param hasText whether any of the values is not a number
-   */
+  /** The values seen in training, sorted. Any other value has no category. */
   record Vocabulary(Tokens tokens, List<String> values, boolean hasNumbers, boolean hasText)
       implements Category {
     @Override

@@ -146,10 +146,7 @@ final class Cells {
     }
   }
 
-  /**
-   * The text that identifies a category. TRUE, 1 and 1.0 are the same, and so are a date and its
-   * midnight.
-   */
+  /** Identifies a category. TRUE, 1 and 1.0 are the same, as are a date and its midnight. */
   static String key(Value value) {
     return switch (value) {
       case Value.Bool(boolean truth) -> truth ? "1" : "0";

@@ -29,10 +29,7 @@ public final class ColumnClauses {
   private final List<Expression> expressions = new ArrayList<>();
   private final Set<Integer> categories = new TreeSet<>();
 
-  /**
-   * @param label the position of the label's column
-   * @throws ExtendedException if a name or pattern matches no column
-   */
+  /** {@code label} is the label's column. Throws if a name or pattern matches no column. */
   public ColumnClauses(List<ColumnClause> clauses, List<Column> columns, int label) {
     this.columns = columns;
     this.label = label;
@@ -46,9 +43,7 @@ public final class ColumnClauses {
     }
   }
 
-  /**
-   * Normalizes the clauses' text, so that spacing, quotes and the case of functions do not matter.
-   */
+  /** The clauses' text, independent of spacing, quotes and the case of functions. */
   public static String normalForm(List<ColumnClause> clauses) {
     return normalList(clauses.stream().flatMap(clause -> clause.columns().stream()).toList());
   }

@@ -31,7 +31,6 @@ sealed interface Feature {
   /** Describes how the column is converted to numbers, for the training log. */
   String describe();
 
-  /** The name of one of this feature's matrix columns. */
   String name(int index);
 
   /** Fills this feature's columns of a zeroed matrix, starting at {@code offset}. */
@@ -82,7 +81,6 @@ sealed interface Feature {
     SQRTN
   }
 
-  /** A feature that is a single number. */
   record Numeric(String column, Unit unit) implements Feature {
     @Override
     public String describe() {

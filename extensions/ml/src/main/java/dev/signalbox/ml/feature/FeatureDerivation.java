@@ -38,12 +38,7 @@ public final class FeatureDerivation {
     this.notices = notices;
   }
 
-  /**
-   * Derives the mapping. As in SQLFlow, columns that the clauses do not mention are features too.
-   *
-   * @param label the position of the label's column
-   * @param normalForm the normalized text of the clauses
-   */
+  /** As in SQLFlow, columns that the clauses do not mention are features too, except the label. */
   public FeatureMapping derive(ColumnClauses clauses, String normalForm, int label) {
     return derive(clauses, normalForm, Set.of(label));
   }
@@ -299,8 +294,7 @@ public final class FeatureDerivation {
     if (!boundaries.equals(boundaries.stream().distinct().sorted().toList())) {
       throw arguments.wrong(1, "a list of increasing numbers");
     }
-    // Large numbers normally get an offset subtracted, to keep their precision as floats. Disable
-    // that here, because the user's bucket boundaries refer to the original values.
+    // Subtract no offset for float precision: the boundaries refer to the original values.
     Feature numbers =
         switch (arguments.get(0)) {
           case Name name ->

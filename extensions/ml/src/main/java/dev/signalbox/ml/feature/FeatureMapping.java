@@ -19,7 +19,6 @@ import java.util.stream.IntStream;
 
 /** Turns rows into the feature matrix of a model. */
 public final class FeatureMapping {
-  /** The limit on the columns of a matrix. */
   static final int WIDTH_MAX = 100_000;
 
   /** A batch's matrix has at most about this many cells. */
@@ -38,11 +37,7 @@ public final class FeatureMapping {
       this.positions = positions;
     }
 
-    /**
-     * Returns a new matrix, with a row for each row of the batch.
-     *
-     * @throws ExtendedException if a value does not have the type that it had in training
-     */
+    /** Throws {@link ExtendedException} if a value's type differs from that in training. */
     public Matrix encode(Batch batch) {
       Input input = new Input(batch, positions, unseen);
       Matrix matrix = new Matrix(batch.rows(), width, new float[batch.rows() * width]);
@@ -129,7 +124,6 @@ public final class FeatureMapping {
         .toList();
   }
 
-  /** How many rows to encode at a time. */
   public int batchRows() {
     return Math.max(1, BATCH_CELLS / Math.max(1, width));
   }
@@ -140,11 +134,7 @@ public final class FeatureMapping {
     return bind(batches.columns());
   }
 
-  /**
-   * Matches the columns by name, and ignores those that the model does not use.
-   *
-   * @throws ExtendedException if one is missing or ambiguous
-   */
+  /** Matches the model's columns by name. Throws if one is missing or ambiguous. */
   public Encoder bind(List<Column> columns) {
     Map<String, Integer> positions = new HashMap<>();
     for (String name : columns()) {

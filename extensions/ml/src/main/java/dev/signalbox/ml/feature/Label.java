@@ -78,10 +78,7 @@ public record Label(String column, String typeName, Label.Type type, List<String
     return names.indexOf(found.getFirst());
   }
 
-  /**
-   * Applies the attributes {@code positive_class} and {@code threshold} with the prefix, and logs
-   * the result.
-   */
+  /** Applies the prefixed attributes {@code positive_class} and {@code threshold}. */
   public Scoring scoring(
       Scoring defaults, Attributes attributes, String prefix, Consumer<String> log) {
     String positive = prefix + "positive_class";
@@ -105,12 +102,7 @@ public record Label(String column, String typeName, Label.Type type, List<String
     return scoring;
   }
 
-  /**
-   * The labels of a batch as class numbers or values, with NaN for a missing label.
-   *
-   * @param position of the label's column in the batch
-   * @throws ExtendedException for a class that the model does not have
-   */
+  /** The labels as class numbers or values, with NaN if missing. Throws for an unknown class. */
   public float[] encode(Batch batch, int position) {
     Map<String, Integer> numbers = new HashMap<>();
     classes.forEach(text -> numbers.put(text, numbers.size()));

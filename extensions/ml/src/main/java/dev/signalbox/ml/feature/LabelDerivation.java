@@ -24,9 +24,7 @@ public final class LabelDerivation {
   private final Profile column;
   private final String typeName;
 
-  /**
-   * @throws ExtendedException if no row has a label
-   */
+  /** Throws {@link ExtendedException} if no row has a label. */
   public LabelDerivation(Spool rows, int position) {
     this.column = new Profile(rows, position);
     this.typeName = rows.columns().get(position).type();
@@ -54,10 +52,7 @@ public final class LabelDerivation {
     };
   }
 
-  /**
-   * Whether nearly all distinct values are numbers, some with fractions. A stray non-numeric value
-   * does not turn such labels into classes.
-   */
+  /** Tolerates stray non-numeric values, so that they do not turn fractions into classes. */
   private boolean hasFractions() {
     Set<String> values = distinct(CLASSES_MAX);
     return values.stream().anyMatch(value -> value.matches("-?\\d+\\.\\d+"))

@@ -19,10 +19,7 @@ final class NumberDerivation {
   /** The number of distinct values sampled to infer a column's type. */
   private static final int SAMPLE_VALUES = 10_000;
 
-  /**
-   * The maximum number of missing-value markers, such as n/a, that a model stores. Other
-   * non-numeric values are errors.
-   */
+  /** The most missing-value markers, such as n/a, that a model stores. Others are errors. */
   private static final int ODD_VALUES_MAX = 100;
 
   /** A text column counts as numeric if at least this share of its distinct values parses. */
@@ -34,9 +31,7 @@ final class NumberDerivation {
   private final Profile column;
   private final Consumer<String> notices;
 
-  /**
-   * A sample of the distinct values. Empty for a column of small numbers, which needs no inference.
-   */
+  /** Some distinct values. Empty for a column of small numbers, which needs no inference. */
   private final List<Value> sample;
 
   NumberDerivation(Profile column, Consumer<String> notices) {
@@ -46,10 +41,7 @@ final class NumberDerivation {
         column.hasOnlySmallNumbers() ? List.of() : column.distinct(_ -> true, SAMPLE_VALUES);
   }
 
-  /**
-   * Counts the distinct values if they look like codes: all numbers are digit strings, and one is
-   * long or starts with 0. Otherwise returns 0.
-   */
+  /** The number of distinct values if they look like codes, such as 00123; otherwise 0. */
   int codes() {
     boolean codes =
         column.declaredUnit().isEmpty()
@@ -126,10 +118,7 @@ final class NumberDerivation {
                 column.name(), unit, origin, odd.stream().map(Cells::key).sorted().toList()));
   }
 
-  /**
-   * Chooses the offset to subtract before rounding to a float: the value nearest to 0, so that none
-   * loses precision.
-   */
+  /** The offset to subtract before rounding: the value nearest to 0, so none loses precision. */
   private long origin(Unit unit) {
     DoubleSummaryStatistics range = column.range(unit);
     double nearest = Math.clamp(0.0, range.getMin(), range.getMax());
@@ -141,10 +130,7 @@ final class NumberDerivation {
     return (unit == Unit.NUMBER && Math.abs(nearest) < Spool.LARGE) ? 0 : (long) nearest;
   }
 
-  /**
-   * Describes two values that round to the same float, if that affects large integers or most
-   * values.
-   */
+  /** Two values that round to one float, if that affects large integers or most values. */
   private Optional<String> merged(Unit unit, long origin) {
     Map<Float, Value> seen = new HashMap<>();
     int lost = 0;

@@ -43,7 +43,6 @@ final class Profile {
     return Optional.empty();
   }
 
-  /** The first value that is not missing. */
   Optional<Value> first() {
     return find(value -> !Cells.isMissing(value));
   }
@@ -57,7 +56,6 @@ final class Profile {
     return !Double.isNaN(Cells.number(value));
   }
 
-  /** The database's name of the column's type, in upper case. */
   String typeName() {
     return rows.columns().get(position).type().toUpperCase(Locale.ROOT);
   }
