@@ -121,7 +121,7 @@
           <exclusion><groupId>org.threeten</groupId><artifactId>*</artifactId></exclusion>
         </exclusions>
       </dependency>
-      <!-- Renders templates. Of what it needs there is what our templates can reach; its Guava must be the one for servers. -->
+      <!-- Renders templates. Of what it needs there is what our templates can reach; its Guava must be the one for servers. The version is also in .mvn/repository. -->
       <dependency>
         <groupId>com.hubspot.jinjava</groupId><artifactId>jinjava</artifactId><version>2.8.4</version>
         <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>

@@ -7,6 +7,7 @@ do_aot() { # [--background]
   find_jdk || return 0
   [[ -f $dist/stamp ]] || { say "aot: nothing is built yet; run ./dev build" && return 0; }
   if [[ ${1-} == --background ]]; then aot_yield; else aot_cancel; fi
+  dist_prepare_texts || true
   local stamp work training
   read -r stamp <"$dist/stamp"
   mkdir -p "$caches"

@@ -70,8 +70,9 @@ build_on_demand() {
   fi
 }
 
+# Two threads per core, because a first build often waits for downloads.
 build_programs() {
-  build_begin && maven -T1C -Pplain package -Dmaven.test.skip=true -pl cli,server,extensions -am || return 1
+  build_begin && maven -T2C -Pplain package -Dmaven.test.skip=true -pl cli,server,extensions -am || return 1
   echo '[INFO] Building Signalbox class paths: target/dist'
   dist_assemble && sources_commit "$root/target/sources.next"
 }
@@ -106,6 +107,7 @@ build_all() { # [MAVEN ARGS...]
   # Chained by hand: bash ignores `set -e` in whatever is called as a condition, as this is.
   rm -f target/built && touch target/building || return 1
   build_begin && build_with_tests package "$@" && dist_assemble && sources_commit "$root/target/sources.next" || return 1
+  dist_prepare_texts || return 1
   aot_is_made || do_aot || true
   mv target/building target/built
   warn_of_old_servers
@@ -197,7 +199,7 @@ dist_assemble() {
   dist_upgrade_classes picocli || return 1
   # The class paths have the order of the jars and the versions of the libraries. launch.sh has the JVM flags.
   cat "$dist"/cp/* build/{launch.sh,UpgradeClassVersion.java} "$dist"/lib/signalbox-*.jar | dist_hash >"$dist/stamp.new" || return 1
-  [[ -s $dist/stamp.new ]] && mv "$dist/stamp.new" "$dist/stamp" && dist_register && dist_prepare_texts
+  [[ -s $dist/stamp.new ]] && mv "$dist/stamp.new" "$dist/stamp" && dist_register
 }
 
 # A program's class path has its modules, then the extensions that implement an interface below one of the packages.
@@ -218,13 +220,15 @@ dist_class_path() { # PROGRAM MODULE... -- PACKAGE...
 }
 
 # The help and the other texts that the launcher prints without a JVM; see print_prepared.
+# After a build for bin/signalbox, this runs in the background, so two processes may run it at once.
 dist_prepare_texts() {
-  local stamp texts=$dist/prepared
+  local stamp texts=$dist/prepared part
   read -r stamp <"$dist/stamp"
   [[ ! -d $texts/$stamp ]] || return 0
-  rm -rf "$texts" && mkdir -p "$texts/part" &&
-    SIGNALBOX_REBUILD=off SIGNALBOX_JAVA_HOME=$JDK SIGNALBOX_CLI_OPTS='' bin/signalbox manual --prepared "$texts/part" >/dev/null &&
-    mv "$texts/part" "$texts/$stamp"
+  part=$texts/$stamp.$$
+  mkdir -p "$part" && find "$texts" -mindepth 1 -maxdepth 1 ! -name "$stamp*" -exec rm -rf {} + &&
+    SIGNALBOX_REBUILD=off SIGNALBOX_JAVA_HOME=$JDK SIGNALBOX_CLI_OPTS='' bin/signalbox manual --prepared "$part" >/dev/null || return 1
+  if [[ -d $texts/$stamp ]]; then rm -rf "$part"; else mv "$part" "$texts/$stamp"; fi
 }
 
 # Replaces older files by renaming, because running JVMs have them open.

@@ -54,6 +54,7 @@ dist_prepare() {
   umask 022
   find_jdk || exit 2
   { [[ -f $dist/stamp ]] && sources_are_built; } || (do_build --first-use) || exit 1
+  dist_prepare_texts || exit 1
   mkdir -p "$packages"
   exec 8>"$packages/lock"
   flock 8
