@@ -54,13 +54,9 @@ print_prepared() { # ARGS...
 
 # Methods are compiled after 64 calls instead of 256, so that a short warm-up suffices.
 compile_early=(-XX:Tier3InvocationThreshold=60 -XX:Tier3MinInvocationThreshold=30 -XX:Tier0InvokeNotifyFreqLog=5)
-# By default, a compiler with a backlog raises its thresholds, and drops the methods that it has not reached within 50 ms.
-# Only for the quick compiler alone: a backlog of the optimizing one would delay the hottest methods.
-# The backlog still needs a bound: the JVM scans it for each method, and under load a queue of thousands costs a third of the run rate.
-# The JVM stops for a full collection whenever new code has filled a share of the code cache: by default, twice during the warm-up.
-compile_all=(-XX:Tier3LoadFeedback=100 -XX:TieredCompileTaskTimeout=10000 -XX:SweeperThreshold=60)
-# The cache stays at its own address, so most of it is shared file pages. The JVM would never return its compiler's scratch memory.
-small_when_idle=(-XX:ArchiveRelocationMode=0 -XX:TrimNativeHeapInterval=5000)
+# A compiler with a backlog raises its thresholds. This makes them rise 20 times more slowly, and is only for the quick compiler alone:
+# a backlog of the optimizing one would delay the hottest methods.
+compile_all=(-XX:Tier3LoadFeedback=100)
 
 # With at most two cores, the optimizing compiler takes more CPU from the first ten thousand runs than it saves.
 has_few_cores() {
@@ -82,9 +78,10 @@ launch() { # PROGRAM ARGS...
     exit 2
   fi
   flags=(--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow
-    -XX:+UseCompactObjectHeaders -XX:+UseSerialGC -XX:-UsePerfData
-    # A cache also remembers what was hot when it was made, and the JVM would compile all that at once: a quarter of a start's work.
-    -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining
+    # The heap sizes and the state's memory budget assume this object layout and this collector.
+    -XX:+UseCompactObjectHeaders -XX:+UseSerialGC
+    # Otherwise each JVM has a file in /tmp, which a killed one leaves behind.
+    -XX:-UsePerfData
     # What the JVM itself warns of would go to stdout, which belongs to the program.
     -Xlog:disable -Xlog:all=error:stderr
     # The gRPC library's events for the JDK's flight recorder: to set them up costs a third of a first call.
@@ -103,10 +100,7 @@ launch() { # PROGRAM ARGS...
     server)
       class=dev.signalbox.server.Main more=${SIGNALBOX_SERVER_OPTS-}
       # After an OutOfMemoryError any invariant may be broken: a dead node recovers from its log, a confused one spreads.
-      flags+=(-Xms32m -Xmx1g -XX:+ExitOnOutOfMemoryError "${small_when_idle[@]}")
-      # Without this, Jetty starts JMX only to choose the padding of a queue.
-      flags+=(-Dorg.eclipse.jetty.util.referencesPerCacheLine=16)
-      # Exported for the task supervisor.
+      flags+=(-Xms32m -Xmx1g -XX:+ExitOnOutOfMemoryError)
       [[ " $* " != *" --local "* && ${1-} != worker ]] || export SIGNALBOX_WARM_UP=${SIGNALBOX_WARM_UP:-off}
       [[ ${SIGNALBOX_WARM_UP-} == off ]] || flags+=("${compile_early[@]}")
       # A node of one user's commands is here for seconds, and its start is felt.
@@ -120,8 +114,7 @@ launch() { # PROGRAM ARGS...
       ;;
     keeper)
       class=dev.signalbox.worker.keeper.Keeper more=${SIGNALBOX_KEEPER_OPTS-}
-      flags+=(-XX:TieredStopAtLevel=1 -Xms8m -Xmx48m -Xss512k -XX:+ExitOnOutOfMemoryError "${small_when_idle[@]}")
-      [[ ${SIGNALBOX_WARM_UP-} == off ]] || flags+=("${compile_early[@]}" "${compile_all[@]}")
+      flags+=(-Xms8m -Xmx48m -Xss512k -XX:+ExitOnOutOfMemoryError)
       ;;
     sql-program)
       class=dev.signalbox.sql.child.SqlProgram more=${SIGNALBOX_SQL_OPTS-}

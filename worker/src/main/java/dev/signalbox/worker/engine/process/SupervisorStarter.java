@@ -40,7 +40,6 @@ record SupervisorStarter(Path directory, List<String> command) {
           "SIGNALBOX_LAUNCHER",
           "SIGNALBOX_KEEPER_OPTS",
           Cgroups.VARIABLE,
-          "SIGNALBOX_WARM_UP",
           "SIGNALBOX_AOT_TRAIN");
 
   SupervisorStarter {
