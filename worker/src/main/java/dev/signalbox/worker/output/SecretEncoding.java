@@ -96,6 +96,12 @@ sealed interface SecretEncoding {
   /** The secret with any bytes backslash-escaped, as in JSON and most string literals. */
   record Escaped(byte[] bytes) implements SecretEncoding {
     @Override
+    public void begins(boolean[] first) {
+      SecretEncoding.super.begins(first);
+      first['\\'] = true;
+    }
+
+    @Override
     public int take(int number, byte[] text, int at) {
       if (text[at] != '\\') {
         return SecretEncoding.super.take(number, text, at);

@@ -139,4 +139,9 @@ final class MaskTest {
           .isEqualTo("bad ***…, ***…, pass…, pass word.");
     }
   }
+
+  @Test
+  void masksASecretWhoseFirstCharacterIsEscaped() {
+    assertThat(Mask.hide("<\\tpass\\\"word>", List.of("\tpass\"word"))).isEqualTo("<***>");
+  }
 }
