@@ -175,6 +175,15 @@ final class SqlSession {
 
   private void readAll() {
     try {
+      readMessages();
+      waiting.put(Optional.empty());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void readMessages() throws InterruptedException {
+    try {
       for (Optional<SqlMessage> next = next(); next.isPresent(); next = next()) {
         switch (next.get().kind()) {
           case STATEMENT -> {
@@ -187,11 +196,7 @@ final class SqlSession {
     } catch (IOException | MalformedException e) {
       terminal.line(
           ErrorCode.SQL_INVALID_INPUT.message("cannot read further statements: " + e.getMessage()));
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return;
     }
-    waiting.add(Optional.empty());
   }
 
   private Optional<SqlMessage> next() throws IOException {

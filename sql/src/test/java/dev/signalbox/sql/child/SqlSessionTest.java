@@ -96,4 +96,14 @@ class SqlSessionTest {
     assertThat(rows(session.ask("select i from mine"))).isEqualTo(one(7));
     session.process.destroyForcibly();
   }
+
+  @Test
+  void theSessionEndsIfItsInputClosesWhileManyStatementsWait() throws Exception {
+    SqlChild session = Setup.in(dir).session();
+    for (int i = 0; i < 40; i++) {
+      session.send(SqlMessage.statement("select sum(range) from range(1000000)"));
+    }
+    session.process.getOutputStream().close();
+    assertThat(session.finish().ends()).hasSize(40);
+  }
 }
