@@ -16,7 +16,9 @@ import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Help.Ansi;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /** Reads the command line, runs the command, turns whatever happens into an exit code. */
@@ -85,9 +87,26 @@ public final class Cli {
     root.setErr(new PrintWriter(terminal.err(), true, StandardCharsets.UTF_8));
     root.setParameterExceptionHandler((e, arguments) -> failed(context, e));
     root.setExecutionExceptionHandler((e, command, result) -> failed(context, e));
+    root.setExecutionStrategy(parsed -> new CommandLine.RunLast().execute(passOptionsDown(parsed)));
     root.setUsageHelpWidth(HELP_WIDTH);
     root.setCaseInsensitiveEnumValuesAllowed(true);
     root.setOverwrittenOptionsAllowed(false);
+  }
+
+  /** Applies options that precede an action to it, as in {@code backfill --server X cancel b1}. */
+  private static ParseResult passOptionsDown(ParseResult parsed) {
+    CommandLine action = parsed.asCommandLineList().getLast();
+    for (ParseResult parent = parsed; parent.hasSubcommand(); parent = parent.subcommand()) {
+      for (OptionSpec given : parent.matchedOptions()) {
+        OptionSpec own = action.getCommandSpec().findOption(given.longestName());
+        if (own != null
+            && own.type() == given.type()
+            && !action.getParseResult().hasMatchedOption(own)) {
+          own.setValue(given.getValue());
+        }
+      }
+    }
+    return parsed;
   }
 
   private static String usageProblem(ParameterException e) {

@@ -396,4 +396,12 @@ class CommandsTest extends ServerFixture {
     assertThat(server.submitted().get(0).getDocument().getText()).startsWith("name: x\n");
     assertThat(server.submitted().get(1).getSpec().getTasks(0).hasSql()).isTrue();
   }
+
+  @Test
+  void optionsBeforeAnActionApplyToIt() {
+    assertThat(sessions.run("backfill", "--server", "nonsense", "cancel", "b1").err())
+        .startsWith("SB-CLI-401");
+    assertThat(sessions.run("alerts", "--server", "nonsense", "test", "ops").err())
+        .startsWith("SB-CLI-401");
+  }
 }
