@@ -21,9 +21,10 @@ final class CsvDownload implements Handler.Sink<ExportChunk> {
   }
 
   @SuppressWarnings("unchecked") // The cast is safe, because only ExportRows has this route.
-  static Route.Work of(OperationTable.Entry<?, ?> entry) {
+  static Route.Work of(OperationTable.Entry<?, ?> entry, Answers answers) {
     var handler = (Handler.Streaming<ExportRowsRequest, ExportChunk>) entry.handler();
     return (exchange, call, request) -> {
+      answers.guard(exchange);
       CsvDownload download = new CsvDownload(exchange);
       handler.handle(call, (ExportRowsRequest) request, download);
       // Closed only on success: closing tells the client that the body is complete.
@@ -36,8 +37,7 @@ final class CsvDownload implements Handler.Sink<ExportChunk> {
     if (body == null) {
       String name = chunk.getFileName().replaceAll("[^A-Za-z0-9._-]", "_");
       exchange.setHeader("Content-Type", MEDIA_TYPE + "; charset=utf-8");
-      exchange.setHeader("X-Content-Type-Options", "nosniff");
-      exchange.setHeader("Cache-Control", "no-store");
+
       exchange.setHeader("Content-Disposition", "attachment; filename=\"" + name + "\"");
       body = exchange.stream();
     }

@@ -81,7 +81,7 @@ final class RestBinding {
           case "events" -> this::events;
           case ChangeEvents.ROUTE -> ChangeEvents.work(entry, answers);
           case "logs" -> this::logs;
-          case "exportRows" -> CsvDownload.of(entry);
+          case "exportRows" -> CsvDownload.of(entry, answers);
           case "downloadArtifact" -> this::download;
           case BrowserLogins.START -> logins.start(rpc(entry));
           case BrowserLogins.FINISH -> logins.finish(rpc(entry));
@@ -206,7 +206,7 @@ final class RestBinding {
                   .replace("*", "%2A");
           // Force a download: a task wrote this file, so a browser must never render it as a page.
           exchange.setHeader("Content-Type", Answer.BYTES);
-          exchange.setHeader("X-Content-Type-Options", "nosniff");
+          answers.guard(exchange);
           exchange.setHeader(
               "Content-Disposition",
               "attachment; filename=\"%s\"; filename*=UTF-8''%s"

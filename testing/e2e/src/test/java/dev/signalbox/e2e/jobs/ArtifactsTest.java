@@ -71,6 +71,7 @@ class ArtifactsTest {
 
     var page = get(server, "/v1/runs/" + id + "/artifacts:download?task=make&path=a%20b.html");
     assertThat(page.body()).isEqualTo("<b>1\n");
+    assertThat(page.headers().firstValue("Cache-Control")).hasValue("no-store");
     assertThat(page.headers().firstValue("Content-Disposition"))
         .hasValue("attachment; filename=\"a_b.html\"; filename*=UTF-8''a%20b.html");
     assertThat(get(server, "/v1/runs/" + id + "/artifacts:download?task=make&path=x").statusCode())
