@@ -533,6 +533,15 @@ final class ArchitectureTest {
             .resideInAPackage(ROOT + "core.compat"));
   }
 
+  @Test
+  void onlyTheLeaderAndOldLevelsRunThePlacementHeuristic() {
+    assertThat(product().get(ROOT + "core.queue.Placement").getMethodCallsToSelf())
+        .filteredOn(call -> !call.getOriginOwner().equals(call.getTargetOwner()))
+        .extracting(
+            call -> call.getOriginOwner().getSimpleName() + "." + call.getOrigin().getName())
+        .containsOnly("AssignmentPlanner.choose", "OldPlacement.next", "State.placeable");
+  }
+
   @ParameterizedTest
   @MethodSource("compatRules")
   void currentRulesDoNotKnowOlderOnes(ArchRule rule) {
