@@ -1,14 +1,13 @@
 package dev.signalbox.cli.connect;
 
-import java.util.stream.Stream;
 import dev.signalbox.cli.terminal.CliException;
 import dev.signalbox.core.error.ErrorCode;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The addresses of a cluster's servers. Each is used in turn until it stops responding. */
 public final class RemoteEndpoint implements Endpoint {
@@ -27,7 +26,8 @@ public final class RemoteEndpoint implements Endpoint {
 
   /** Reads {@code HOST:PORT} or {@code [IPV6]:PORT}, or several with commas between them. */
   public static RemoteEndpoint parse(String text) {
-    List<Server> servers = Stream.of(text.split(",", -1)).map(part -> server(part.strip())).toList();
+    List<Server> servers =
+        Stream.of(text.split(",", -1)).map(part -> server(part.strip())).toList();
     return new RemoteEndpoint(text.replace(" ", ""), servers, Credentials.NONE);
   }
 

@@ -1,6 +1,5 @@
 package dev.signalbox.cli.follow;
 
-import java.util.Comparator;
 import dev.signalbox.cli.follow.RunProgress.TaskLine;
 import dev.signalbox.cli.terminal.SafeText;
 import dev.signalbox.cli.terminal.Style;
@@ -10,6 +9,7 @@ import dev.signalbox.cli.text.Widths;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 
 /** Renders the live progress display of a run, as a pure function of state and time. */
@@ -50,7 +50,10 @@ final class ProgressFrame {
     if (tasks.size() <= max) {
       return tasks;
     }
-    return tasks.stream().sorted(Comparator.comparingInt(ProgressFrame::rank)).limit(Math.max(0, max)).toList();
+    return tasks.stream()
+        .sorted(Comparator.comparingInt(ProgressFrame::rank))
+        .limit(Math.max(0, max))
+        .toList();
   }
 
   private static int rank(TaskLine task) {

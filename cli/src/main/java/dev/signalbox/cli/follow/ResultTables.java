@@ -1,6 +1,5 @@
 package dev.signalbox.cli.follow;
 
-import java.util.Objects;
 import dev.signalbox.api.v1.Column;
 import dev.signalbox.api.v1.Response;
 import dev.signalbox.cli.rows.Rows;
@@ -16,6 +15,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 
 /** Gathers result rows and shows each result as a table when its statement has ended. */

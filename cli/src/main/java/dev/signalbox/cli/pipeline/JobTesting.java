@@ -141,7 +141,8 @@ public final class JobTesting {
       return;
     }
     expected.keySet().forEach(event -> require("unknown event ", event, counts.get().keySet()));
-    counts.get()
+    counts
+        .get()
         .forEach(
             (event, count) ->
                 compare(event + " alerts to " + channel, expected.getOrDefault(event, "0"), count));
@@ -235,7 +236,8 @@ public final class JobTesting {
         .forEach(
             query -> {
               try {
-                compareText(query.text(), query.rows(), server.sql(query.datasource(), query.text()));
+                compareText(
+                    query.text(), query.rows(), server.sql(query.datasource(), query.text()));
               } catch (IllegalArgumentException e) {
                 rejected(e);
               }
@@ -463,7 +465,8 @@ public final class JobTesting {
   private void times(String job, List<String> expected, List<String> ticks) {
     List<Long> was = ticks.stream().map(JobTesting::time).toList();
     List<Long> wanted = expected.stream().map(JobTesting::time).toList();
-    reportTimes(job + " did not run at ", wanted.stream().filter(time -> !was.contains(time)).toList());
+    reportTimes(
+        job + " did not run at ", wanted.stream().filter(time -> !was.contains(time)).toList());
     reportTimes(
         job + " ran unexpectedly at ",
         was.stream().filter(time -> !wanted.contains(time)).toList());

@@ -376,9 +376,9 @@ final class TestCluster {
         testedRun = run.id();
       }
       if (run.submission().cause() == Cause.SCHEDULE) {
-      ticks
-          .computeIfAbsent(run.spec().name(), any -> new ArrayList<>())
-          .add(run.submission().params().getOrDefault("tick", ""));
+        ticks
+            .computeIfAbsent(run.spec().name(), any -> new ArrayList<>())
+            .add(run.submission().params().getOrDefault("tick", ""));
       }
     }
   }

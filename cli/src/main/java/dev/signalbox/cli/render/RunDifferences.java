@@ -1,6 +1,5 @@
 package dev.signalbox.cli.render;
 
-import java.util.TreeMap;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Struct;
 import com.google.protobuf.Timestamp;
@@ -27,6 +26,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -224,12 +224,14 @@ public final class RunDifferences {
 
   private static void spec(Map<String, String> facts, JobSpec spec) {
     facts.put("spec.timeout", duration(spec.hasTimeout(), spec.getTimeout()));
-    new TreeMap<>(spec.getParamsMap()).forEach((name, value) -> facts.put("spec.params." + name, value));
+    new TreeMap<>(spec.getParamsMap())
+        .forEach((name, value) -> facts.put("spec.params." + name, value));
     for (TaskSpec task : spec.getTasksList()) {
       String path = "spec.tasks." + task.getName() + ".";
       facts.put(path + "needs", String.join(", ", task.getNeedsList()));
       action(facts, path, task);
-      new TreeMap<>(task.getEnvMap()).forEach((name, value) -> facts.put(path + "env." + name, value));
+      new TreeMap<>(task.getEnvMap())
+          .forEach((name, value) -> facts.put(path + "env." + name, value));
       facts.put(path + "runs-on", String.join(", ", task.getRunsOnList()));
       facts.put(path + "workdir", task.getWorkdir());
       facts.put(path + "timeout", duration(task.hasTimeout(), task.getTimeout()));
@@ -269,8 +271,6 @@ public final class RunDifferences {
       case ACTION_NOT_SET -> facts.put(path + "action", "");
     }
   }
-
-  
 
   private static Duration between(Timestamp start, Timestamp end) {
     return Duration.between(Times.instant(start), Times.instant(end));

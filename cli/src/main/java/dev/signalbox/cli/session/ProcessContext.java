@@ -10,6 +10,7 @@ import java.util.Map;
 
 /**
  * Everything that a command may use from its process.
+ *
  * @param directory the absolute working directory
  * @param clock wall time for display, and its zone
  * @param tail the arguments after {@code --}; empty if there are none

@@ -1,12 +1,12 @@
 package dev.signalbox.cli.session;
 
-import dev.signalbox.api.v1.Run;
-import dev.signalbox.api.v1.GetRequest;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import dev.signalbox.api.v1.GetRequest;
 import dev.signalbox.api.v1.GetServerInfoRequest;
 import dev.signalbox.api.v1.Job;
 import dev.signalbox.api.v1.JobServiceGrpc;
+import dev.signalbox.api.v1.Run;
 import dev.signalbox.api.v1.RunRequest;
 import dev.signalbox.api.v1.ServerInfo;
 import dev.signalbox.api.v1.SignalboxGrpc;

@@ -1,16 +1,15 @@
 package dev.signalbox.cli.source;
 
-import dev.signalbox.core.job.Datasource;
 import dev.signalbox.api.v1.ClusterInfo;
 import dev.signalbox.api.v1.GetClusterRequest;
 import dev.signalbox.api.v1.GetPolicyRequest;
-import dev.signalbox.api.v1.GetServerInfoRequest;
 import dev.signalbox.api.v1.PoliciesGrpc;
 import dev.signalbox.cli.local.AddressFile;
 import dev.signalbox.cli.session.Session;
 import dev.signalbox.cli.terminal.CliException;
 import dev.signalbox.cli.terminal.ExitCode;
 import dev.signalbox.core.auth.NamespacePolicy;
+import dev.signalbox.core.job.Datasource;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.queue.Labels;
 import java.nio.file.Path;
@@ -40,10 +39,7 @@ record Destination(boolean seesFiles, String worker, boolean hasDefaultDatabase)
     if (cluster.getMembersCount() < 2 && cluster.getWorkersCount() < 2) {
       return THIS_MACHINE;
     }
-    String self =
-        session
-            .serverInfo()
-            .getNode();
+    String self = session.serverInfo().getNode();
     boolean hasDefault =
         cluster.getWorkersList().stream()
             .filter(each -> each.getId().equals(self))

@@ -7,7 +7,6 @@ import dev.signalbox.cli.session.Session;
 import dev.signalbox.core.job.Datasource;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.JobSpec;
-import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.jobfile.JobFile;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -91,8 +90,7 @@ final class JobUpload {
 
   private String ofOneMachine(JobSpec job, Path directory) {
     boolean fails =
-        !destination.hasDefaultDatabase()
-            && job.tasks().stream().anyMatch(Datasource::usesDefault);
+        !destination.hasDefaultDatabase() && job.tasks().stream().anyMatch(Datasource::usesDefault);
     return "tasks without runs-on use %s, so they run only on this machine (%s).%s To run them anywhere, specify the server's network address with --server"
         .formatted(
             directory,
@@ -101,6 +99,4 @@ final class JobUpload {
                 ? " SQL on the default database runs elsewhere, and needs that directory there."
                 : "");
   }
-
-
 }

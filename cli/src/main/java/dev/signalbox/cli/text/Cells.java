@@ -61,8 +61,6 @@ public final class Cells {
     return shown.toString();
   }
 
-  
-
   private static String raw(Value value) {
     return switch (value) {
       case Value.Null ignored -> "NULL";

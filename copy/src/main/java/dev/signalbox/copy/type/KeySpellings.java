@@ -118,7 +118,7 @@ final class KeySpellings {
     boolean both = Arrays.binarySearch(keys, hash(own)) >= 0;
     if (both && warning.isEmpty()) {
       warning =
-          "Warning: the table has both the keys %s and %s. Rows with the spelling %2$s are not updated; delete those that are doubled."
+          "Warning: the table has both the keys %s and %s. Rows with the spelling %2$s are not updated; if both are the same source row, delete that one."
               .formatted(Quoting.quote(own), Quoting.quote(other));
     }
     return !both;

@@ -86,7 +86,6 @@ public final class Alerts {
     return first;
   }
 
-
   /** Replaces the channels. Those that remain keep their pending messages. */
   public Alerts configured(List<AlertChannel> channels) {
     if (channels.isEmpty()) {
@@ -142,7 +141,9 @@ public final class Alerts {
           : this;
     }
     Failing newStreak = rules.failureOf(run);
-    return failed ? failed(run, newStreak, job.get(), nowMs) : succeeded(run, newStreak, job.get(), nowMs);
+    return failed
+        ? failed(run, newStreak, job.get(), nowMs)
+        : succeeded(run, newStreak, job.get(), nowMs);
   }
 
   /**

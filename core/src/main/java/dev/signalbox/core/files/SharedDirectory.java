@@ -16,7 +16,6 @@ import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.Task;
 import dev.signalbox.core.validation.Engines;
 import dev.signalbox.core.value.Values;
-import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
@@ -175,9 +174,9 @@ public record SharedDirectory(
   static SharedDirectory read(ByteReader in) {
     String assetsIn = in.string();
     boolean sequential = in.bool();
-    List<Rival> rivals = in.list(from -> new Rival(from.string(), from.string(), from.string(), from.bool()));
-    List<ReusedFiles> reused =
-        in.list(ReusedFiles::read);
+    List<Rival> rivals =
+        in.list(from -> new Rival(from.string(), from.string(), from.string(), from.bool()));
+    List<ReusedFiles> reused = in.list(ReusedFiles::read);
     boolean assetsListed = in.remaining() > 0 && in.bool();
     return new SharedDirectory(assetsIn, assetsListed, sequential, rivals, reused);
   }

@@ -2,7 +2,6 @@ package dev.signalbox.core.job;
 
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -18,6 +17,7 @@ public record Artifact(String task, int depth, Blob archive) {
   }
 
   public static List<Artifact> read(ByteReader in) {
-    return in.list(from -> new Artifact(from.string(), from.count(Integer.MAX_VALUE), Blob.read(from)));
+    return in.list(
+        from -> new Artifact(from.string(), from.count(Integer.MAX_VALUE), Blob.read(from)));
   }
 }

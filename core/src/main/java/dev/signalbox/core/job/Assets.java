@@ -162,7 +162,8 @@ public final class Assets {
 
   private static boolean areInNestedJobs(JobSpec job) {
     return job.tasks().stream()
-        .anyMatch(task -> task.action() instanceof Action.NestedJob nested && !nested.assets().isNone());
+        .anyMatch(
+            task -> task.action() instanceof Action.NestedJob nested && !nested.assets().isNone());
   }
 
   /** Whether the assets of the job and its nested jobs all hold their contents, not only ids. */

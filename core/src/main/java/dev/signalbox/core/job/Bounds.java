@@ -1,11 +1,11 @@
 package dev.signalbox.core.job;
 
-import java.util.Collections;
-import java.util.TreeMap;
 import dev.signalbox.core.text.Spans;
 import java.nio.charset.StandardCharsets;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /** Limits on user input. Each one is checked where the input enters the system. */
 public final class Bounds {
@@ -151,9 +151,7 @@ public final class Bounds {
 
   /** Returns an unmodifiable sorted copy, or the shared empty map. */
   public static Map<String, String> copy(Map<String, String> map) {
-    return map.isEmpty()
-        ? Map.of()
-        : Collections.unmodifiableMap(new TreeMap<>(map));
+    return map.isEmpty() ? Map.of() : Collections.unmodifiableMap(new TreeMap<>(map));
   }
 
   public static List<String> copy(List<String> list) {

@@ -6,7 +6,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.IntStream;
 
 /**
  * Exit codes that get special handling.
@@ -42,6 +41,4 @@ public record ExitCodes(
     }
     return new ExitCodes(skip, noRetry, delays);
   }
-
-
 }

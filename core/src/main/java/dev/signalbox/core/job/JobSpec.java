@@ -6,6 +6,7 @@ import java.util.stream.Stream;
 
 /**
  * One immutable version of a job. {@code SpecCheck} validates it as a whole.
+ *
  * @param name a {@link FullName}, as is {@code queue}
  * @param params the parameter defaults
  * @param timeoutMs for the whole run, from its first attempt's assignment; 0 is none

@@ -78,8 +78,6 @@ public final class SpecCodec {
     return new JobSpec(name, params, sharedQueue, timeoutMs, graph, parameters, assets, limits);
   }
 
-
-
   private static RunLimits readLimits(ByteReader in) {
     return new RunLimits(
         in.string(),

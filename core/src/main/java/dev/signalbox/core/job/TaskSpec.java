@@ -13,6 +13,7 @@ import java.util.function.UnaryOperator;
 /**
  * A task of a job: its action, dependencies and settings. The components are frozen, because their
  * stored layout is. A new field is a {@link TaskOption}.
+ *
  * @param name unique in its job
  * @param needs names of the tasks that must end first
  * @param workdir an absolute path, or empty for a private directory per attempt

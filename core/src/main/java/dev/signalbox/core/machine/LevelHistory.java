@@ -100,9 +100,4 @@ public record LevelHistory(FeatureLevel first, List<Raise> raises) {
                         "the cluster is at feature level %d, but this server supports levels up to %d. Install the release that the other servers run"
                             .formatted(number, FeatureLevel.CURRENT.number()))));
   }
-
-  /** The cluster's current level. */
-  public FeatureLevel latest() {
-    return raises.isEmpty() ? first : raises.getLast().level();
-  }
 }

@@ -52,7 +52,6 @@ public final class Namespaces {
     }
   }
 
-
   long aheadAtSlots(String namespace) {
     return ahead(SLOTS, namespace);
   }
@@ -117,7 +116,6 @@ public final class Namespaces {
   void forget(String queue) {
     shares.remove(queue);
   }
-
 
   /** Whether all of this state can be derived from the live runs. */
   public boolean isPlain() {

@@ -207,7 +207,6 @@ public final class ReadyQueues {
     return quotas.access().obstacle(asked.namespace(namespace), asked.engine(), worker).isEmpty();
   }
 
-
   /** Concurrency 0 removes the queue once it has no live runs. See {@link RunQueue#own}. */
   public void configure(String name, int concurrency, boolean own) {
     RunQueue queue = queues.computeIfAbsent(name, key -> new RunQueue(key, 0));
@@ -275,7 +274,6 @@ public final class ReadyQueues {
       open.remove(asked);
     }
   }
-
 
   public void enlist(Run run) {
     RunQueue queue = queueOf(run);

@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A change of one registered job.
+ *
  * @param version the expected current version; 0 if the job must not exist yet
  * @param definition null deletes the job
  */

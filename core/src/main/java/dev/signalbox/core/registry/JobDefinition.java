@@ -4,6 +4,7 @@ import dev.signalbox.core.job.JobSpec;
 
 /**
  * A job to register: its parsed settings and their source text.
+ *
  * @param priority the priority of its runs, -100 to 100
  * @param text the job file, as it was written
  * @param directory the base of the job file's relative paths; may be empty

@@ -4,6 +4,7 @@ import dev.signalbox.core.job.Assets;
 
 /**
  * One version of a registered job. See {@link JobDefinition} for the fields that both have.
+ *
  * @param number starts at 1
  * @param author as given in the request
  * @param timeMs the leader's wall time of the change, in milliseconds since 1970

@@ -13,6 +13,7 @@ import java.util.function.UnaryOperator;
 
 /**
  * An immutable registered job with its versions.
+ *
  * @param packed the spec for new runs
  * @param paused whether its queued runs are held and its schedule is suspended
  * @param versions oldest first; old versions are eventually dropped

@@ -182,9 +182,7 @@ public record Schedule(
 
   /** Removes the start time, unless the schedule is a fixed interval that counts from it. */
   public Schedule withoutStart() {
-    return everyMs > 0
-        ? this
-        : withStart(0);
+    return everyMs > 0 ? this : withStart(0);
   }
 
   public Schedule withBackfillStart(long timeMs) {

@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One try of one task on one worker. Times are the leader's wall time in epoch milliseconds; 0
  * means not yet. See {@link Outcome} for the components that describe its end.
+ *
  * @param number from 1 within its task
  * @param ordinal from 0 within its run, in the order of assignment
  * @param fence the fencing token that its reports must carry

@@ -5,6 +5,7 @@ import dev.signalbox.core.job.Bounds;
 /**
  * Identifies one attempt permanently. Engines derive the names of processes and containers from it,
  * so that those can be found again.
+ *
  * @param fence grows with every assignment in the cluster; a report with another fence is ignored
  */
 public record AttemptKey(RunId run, String task, int number, long fence) {

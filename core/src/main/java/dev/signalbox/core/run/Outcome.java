@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * How an attempt ended.
+ *
  * @param exitCode 0 to 255, or -1 when it did not exit by itself
  * @param signal the signal that ended it, or 0
  * @param message a description for users; may be empty
@@ -74,7 +75,8 @@ public record Outcome(
 
   /** Appends the program's error to the message. An error with a Signalbox code replaces it. */
   public Outcome because(String error) {
-    return withMessage(error.isEmpty() ? message : ErrorCode.isCoded(error) ? error : message + ": " + error);
+    return withMessage(
+        error.isEmpty() ? message : ErrorCode.isCoded(error) ? error : message + ": " + error);
   }
 
   public Outcome withNote(String note) {

@@ -22,9 +22,10 @@ import java.util.function.UnaryOperator;
 /**
  * One execution of a job. Immutable, so readers need no lock. Times are the leader's wall time in
  * epoch milliseconds; 0 means not yet.
+ *
  * @param spec the submitted job, plus the tasks added by expanding loops and nested jobs
  * @param index the index of the log entry that submitted it; a server that has not applied that
- * entry does not know the run
+ *     entry does not know the run
  * @param startedMs when its first attempt was assigned
  * @param tasks in the order of the spec
  * @param changes its state transitions so far, without the initial QUEUED

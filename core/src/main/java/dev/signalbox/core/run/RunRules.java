@@ -50,7 +50,6 @@ public final class RunRules {
     run = applyEvent.apply(event);
   }
 
-
   public void stop(StopCause cause, String message) {
     // Tasks with the rule ALWAYS clean up after others, so a run that never started omits them.
     boolean begun = run.state() == RunState.RUNNING;
@@ -99,7 +98,6 @@ public final class RunRules {
       emit(new RunEvent.AttemptStopRequested(run.id(), task, cause));
     }
   }
-
 
   /**
    * Gives a ready task the values that it stored in earlier runs, for its next attempt.
@@ -193,7 +191,6 @@ public final class RunRules {
       }
     }
   }
-
 
   /** Evaluates the waiting tasks without dependencies, which only their conditions can block. */
   public void begin() {
@@ -401,7 +398,6 @@ public final class RunRules {
     }
     return ended;
   }
-
 
   private void finishIfDone() {
     if (!run.tasks().allEnded()) {

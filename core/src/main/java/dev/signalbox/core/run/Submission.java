@@ -16,6 +16,7 @@ import java.util.TreeMap;
 
 /**
  * An accepted request to run a job.
+ *
  * @param values the parameters that override the spec's, and the variables that the run has read
  * @param priority -100 to 100; higher goes first within a queue
  * @param fetchTimeoutMs cancels the run if no client fetches for this long; 0 is never

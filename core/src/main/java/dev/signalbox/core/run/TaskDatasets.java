@@ -128,8 +128,7 @@ public final class TaskDatasets {
   private static boolean isComplete(Run run, int task) {
     TaskState state = run.task(task).state();
     return state == TaskState.SUCCEEDED
-        || (state == TaskState.SKIPPED
-            && !Reuse.isLeftOut(run, task));
+        || (state == TaskState.SKIPPED && !Reuse.isLeftOut(run, task));
   }
 
   private static boolean isItemBeside(Run run, int index, TaskSpec item) {

@@ -5,6 +5,7 @@ import dev.signalbox.core.codec.ByteWriter;
 
 /**
  * What an attempt's processes have used. A figure of 0 was not measured.
+ *
  * @param cpuMs user and system time
  */
 public record Usage(long peakMemoryBytes, long cpuMs, boolean outOfMemory) {

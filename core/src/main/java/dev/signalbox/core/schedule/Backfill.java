@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 
 /**
  * The progress of a request to run a job for past scheduled times (ticks). Immutable.
+ *
  * @param number starts at 1
  * @param count the number of ticks
  * @param begun the number of ticks whose run has started

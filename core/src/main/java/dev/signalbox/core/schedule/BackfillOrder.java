@@ -10,6 +10,7 @@ import java.util.TreeMap;
 
 /**
  * A request to run a job for past scheduled times (ticks).
+ *
  * @param requestId makes the request idempotent
  * @param queue empty for the job's own
  * @param atMost the maximum number of concurrent runs

@@ -570,7 +570,6 @@ public final class State implements AttemptView, LineageView, SettingView {
     }
   }
 
-
   RunIndexes indexes() {
     return indexes;
   }

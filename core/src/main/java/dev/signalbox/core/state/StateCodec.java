@@ -136,8 +136,13 @@ public final class StateCodec {
       block(head, head.length, out);
       ByteWriter writer = new ByteWriter(1024);
       writeAssets(writer, out);
-      writeEach(jobs.all(), (job, to) -> JobCodec.write(job.withAssets(Assets::reference), to), writer, out);
-      writeEach(runs, (run, to) -> RunCodec.write(run.withAssets(Assets::reference), to), writer, out);
+      writeEach(
+          jobs.all(),
+          (job, to) -> JobCodec.write(job.withAssets(Assets::reference), to),
+          writer,
+          out);
+      writeEach(
+          runs, (run, to) -> RunCodec.write(run.withAssets(Assets::reference), to), writer, out);
       writeEach(plans, (plan, to) -> TickCodec.write(plan, to.string(plan.job())), writer, out);
       writeEach(backfills.all(), BackfillCodec::write, writer, out);
       for (SharedValue value : values.all()) {
@@ -147,7 +152,8 @@ public final class StateCodec {
         block(writer.array(), writer.size(), out);
       }
       out.writeInt(0);
-      writeEach(alerts.outboxes(), AlertCodec::write, writer, out); writeEach(alerts.failing(), AlertCodec::write, writer, out);
+      writeEach(alerts.outboxes(), AlertCodec::write, writer, out);
+      writeEach(alerts.failing(), AlertCodec::write, writer, out);
       writeDatasets(writer, out);
       writeRequests(writer, out);
       if (version > VERSION_WITHOUT_BUDGET) {
@@ -209,8 +215,6 @@ public final class StateCodec {
         out.writeInt(0);
       }
     }
-
-    
   }
 
   public static Copy copy(State state) {

@@ -68,7 +68,7 @@ public record Variables(Values values, String problem) {
     if (bytes > BYTES_MAX) {
       String problem = bytes + " bytes of variables are more than the " + BYTES_MAX + " of a run";
       return new Variables(Values.NONE, ErrorCode.VARIABLES_TOO_LARGE.message(problem));
-}
+    }
     return checked(job, params, values, !early.isEmpty());
   }
 

@@ -80,7 +80,9 @@ public final class Values {
 
   public Values filter(Predicate<String> keep) {
     Builder filtered = edit();
-    return filtered.encoded.keySet().removeIf(key -> !keep.test(nameOf(key))) ? filtered.build() : this;
+    return filtered.encoded.keySet().removeIf(key -> !keep.test(nameOf(key)))
+        ? filtered.build()
+        : this;
   }
 
   /** The values whose names start with a prefix that ends in a dot, without that prefix. */

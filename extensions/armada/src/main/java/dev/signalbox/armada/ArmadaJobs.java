@@ -67,6 +67,7 @@ public final class ArmadaJobs implements AutoCloseable {
 
   /**
    * Starts the cache, and loads the saved states in the background.
+   *
    * @param file the database of job states; created if missing
    * @param peers the servers that may stream job sets to this one
    */

@@ -56,7 +56,8 @@ final class FollowCalls extends ArmadaMembersGrpc.ArmadaMembersImplBase {
     caller.setOnCancelHandler(() -> {});
     JobSet.Key key = new JobSet.Key(request.getQueue(), request.getJobSet());
     sets.loaded()
-        .thenRun(() -> Thread.ofVirtual().name("signalbox-follow-").start(() -> serve(key, caller)));
+        .thenRun(
+            () -> Thread.ofVirtual().name("signalbox-follow-").start(() -> serve(key, caller)));
   }
 
   private void serve(JobSet.Key key, ServerCallStreamObserver<FollowPage> caller) {

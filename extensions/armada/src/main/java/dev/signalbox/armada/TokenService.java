@@ -100,7 +100,9 @@ final class TokenService {
   /** How long to reuse a token with this lifetime, which is 0 if the service reported none. */
   static Duration goodFor(long seconds) {
     return Duration.ofSeconds(
-        seconds <= 0 ? DEFAULT_LIFETIME_SECONDS : Math.max(seconds / 2, seconds - RENEWAL_MARGIN_SECONDS));
+        seconds <= 0
+            ? DEFAULT_LIFETIME_SECONDS
+            : Math.max(seconds / 2, seconds - RENEWAL_MARGIN_SECONDS));
   }
 
   private static String encoded(String text) {

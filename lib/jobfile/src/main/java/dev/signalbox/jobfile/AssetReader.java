@@ -297,7 +297,14 @@ final class AssetReader {
       problems.add(
           place,
           ErrorCode.JOB_DUPLICATE,
-          "both " + rendered + " and " + rendered + Assets.TEMPLATE + " produce " + rendered + "; remove one");
+          "both "
+              + rendered
+              + " and "
+              + rendered
+              + Assets.TEMPLATE
+              + " produce "
+              + rendered
+              + "; remove one");
     }
     if (template && isProject()) {
       problems.add(

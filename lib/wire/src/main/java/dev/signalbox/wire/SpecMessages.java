@@ -1,6 +1,5 @@
 package dev.signalbox.wire;
 
-import com.google.protobuf.Duration;
 import com.google.protobuf.util.Durations;
 import dev.signalbox.api.v1.Fake;
 import dev.signalbox.api.v1.JobSpec;
@@ -88,7 +87,8 @@ public final class SpecMessages {
                   .setName(job.name())
                   .putAllParams(job.params())
                   .setVersion(job instanceof Action.NestedJob nested ? nested.version() : 0));
-      case Action.Delay delay -> task.getWaitForBuilder().setDelay(Durations.fromMillis(delay.ms()));
+      case Action.Delay delay ->
+          task.getWaitForBuilder().setDelay(Durations.fromMillis(delay.ms()));
       case Action.Until until -> task.getWaitForBuilder().setTime(until.time());
       case Action.Approval approval -> task.getWaitForBuilder().setApproval(approval.question());
       case Action.DatasetWait wait -> task.getWaitForBuilder().setDataset(wait.dataset());
@@ -126,6 +126,4 @@ public final class SpecMessages {
         .setUmask(limits.umask())
         .build();
   }
-
-
 }

@@ -84,7 +84,10 @@ public final class ClusterWatch {
       }
     } else if (leaderless || !leader.equals(lastLeader)) {
       if (!cluster.alone()) {
-        LOG.info("event=leader-elected leader={} previous={}", leader, lastLeader.isEmpty() ? "none" : lastLeader);
+        LOG.info(
+            "event=leader-elected leader={} previous={}",
+            leader,
+            lastLeader.isEmpty() ? "none" : lastLeader);
       }
       if (!lastLeader.isEmpty() && !leader.equals(lastLeader)) {
         leaderChanges.incrementAndGet();
@@ -93,8 +96,6 @@ public final class ClusterWatch {
       lastLeader = leader;
     }
   }
-
-
 
   private void watchServers(Group.Members members, List<Group.Progress> progress) {
     Set<String> silent =

@@ -12,8 +12,6 @@ public record MembershipCheck(Cluster cluster, DataDir dataDir, long startMs) {
   /** An existing cluster with a member at this address would call within this time. */
   private static final long FOUNDING_MS = 60_000;
 
-  
-
   /** The reason why the server must stop, if there is one. May block. */
   public Optional<Throwable> problem() throws IOException {
     return misplaced().or(this::removed).map(IllegalStateException::new);

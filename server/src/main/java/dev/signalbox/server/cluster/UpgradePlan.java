@@ -8,6 +8,7 @@ import java.util.SortedMap;
 
 /**
  * Decides whether a cluster can raise its feature level, the version that enables new features.
+ *
  * @param builds of every server and worker by id; empty if it has not reported one
  */
 record UpgradePlan(int level, SortedMap<String, Optional<Build>> builds) {

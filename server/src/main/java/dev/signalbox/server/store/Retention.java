@@ -38,7 +38,8 @@ public final class Retention implements AutoCloseable {
     this.file = file;
     this.retentionMs = retention.toMillis();
     this.expiry = expiry;
-    this.clock = new RetentionClock(InstantSource.system(), BootClock::nanos, retention, read(file));
+    this.clock =
+        new RetentionClock(InstantSource.system(), BootClock::nanos, retention, read(file));
   }
 
   public void begin() {

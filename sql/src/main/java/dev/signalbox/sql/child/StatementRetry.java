@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 
 /**
  * Implements {@code retry: statement}: retries a failed read-only statement on its connection.
+ *
  * <p>The text of a query does not show what its views and functions do. Retries therefore run in a
  * read-only transaction, where the database itself rejects a write.
  */

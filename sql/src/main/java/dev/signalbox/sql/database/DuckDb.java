@@ -26,7 +26,6 @@ public final class DuckDb implements Database {
 
   private final Instance instance;
   private final DuckDBConnection connection;
-  
 
   /** Whether the statements so far have left the DuckDB instance's global state unchanged. */
   private boolean untouched = true;

@@ -2,7 +2,6 @@ package dev.signalbox.sql.database;
 
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.rows.output.Frame.Column;
-import dev.signalbox.rows.output.FrameCodec;
 import dev.signalbox.rows.output.RowPieces;
 import dev.signalbox.rows.output.Value;
 import java.util.List;

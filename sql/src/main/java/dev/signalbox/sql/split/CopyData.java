@@ -2,6 +2,7 @@ package dev.signalbox.sql.split;
 
 /**
  * The offsets of the data lines after a {@code COPY … FROM STDIN}.
+ *
  * @param markEnd the end of the terminator, a line with only {@code \.}
  * @param defect the error message; empty if there is none
  */

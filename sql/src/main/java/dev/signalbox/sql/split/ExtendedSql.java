@@ -5,6 +5,7 @@ import java.util.Optional;
 
 /**
  * The clause, such as TO TRAIN or SHOW TRAIN, that makes a statement an extended one.
+ *
  * @param place the position of its first word in the program
  */
 public record ExtendedSql(Verb verb, TextPosition place) {

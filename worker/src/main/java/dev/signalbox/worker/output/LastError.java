@@ -69,7 +69,8 @@ final class LastError {
     String coded = "";
     for (String line : text.split("[\\r\\n]+", -1)) {
       String clean = line.replaceAll("\\p{Cntrl}(\\[[0-9;]*m)?", " ").strip();
-      if (clean.codePoints().anyMatch(Character::isLetterOrDigit) && !clean.matches("LINE \\d+:.*")) {
+      if (clean.codePoints().anyMatch(Character::isLetterOrDigit)
+          && !clean.matches("LINE \\d+:.*")) {
         // A line that starts with a tab, such as a PostgreSQL hint or a Java stack frame, continues
         // an error message. Report it together with that message's first line.
         boolean continues = line.startsWith("\t");

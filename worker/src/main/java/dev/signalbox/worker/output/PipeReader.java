@@ -90,8 +90,11 @@ public final class PipeReader {
   }
 
   private void drain() {
-int steps = 0; while (!ended && !file.blocked() && steps < STEPS_MAX && step()) { steps++; }
-}
+    int steps = 0;
+    while (!ended && !file.blocked() && steps < STEPS_MAX && step()) {
+      steps++;
+    }
+  }
 
   public int fd() {
     return fd;

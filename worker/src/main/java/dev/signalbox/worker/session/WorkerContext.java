@@ -14,6 +14,7 @@ import java.util.function.UnaryOperator;
 
 /**
  * A worker's dependencies.
+ *
  * @param orders a serial executor for work that may block on an engine
  * @param random returns 0 to 1, for retry jitter
  * @param opening decrypts an attempt's secrets

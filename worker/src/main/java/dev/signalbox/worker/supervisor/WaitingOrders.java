@@ -42,7 +42,10 @@ final class WaitingOrders {
   private long freedNs = System.nanoTime();
 
   WaitingOrders(
-      Timers timers, Room room, Predicate<Order> hasIdleRunner, BiConsumer<AttemptKey, Order> begin) {
+      Timers timers,
+      Room room,
+      Predicate<Order> hasIdleRunner,
+      BiConsumer<AttemptKey, Order> begin) {
     this.timers = timers;
     this.room = room;
     this.hasIdleRunner = hasIdleRunner;

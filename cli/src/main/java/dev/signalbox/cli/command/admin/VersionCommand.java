@@ -1,6 +1,5 @@
 package dev.signalbox.cli.command.admin;
 
-import dev.signalbox.api.v1.GetServerInfoRequest;
 import dev.signalbox.api.v1.ServerInfo;
 import dev.signalbox.cli.session.ClientCommand;
 import dev.signalbox.cli.session.ProcessContext;

@@ -1,6 +1,5 @@
 package dev.signalbox.cli.command.run;
 
-import dev.signalbox.api.v1.GetRequest;
 import dev.signalbox.api.v1.LogsRequest;
 import dev.signalbox.api.v1.Run;
 import dev.signalbox.api.v1.Task;
@@ -46,6 +45,4 @@ record AwaitedLogs(Session session, Screen screen) {
           return true;
         });
   }
-
-
 }

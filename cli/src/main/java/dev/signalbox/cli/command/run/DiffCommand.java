@@ -1,6 +1,5 @@
 package dev.signalbox.cli.command.run;
 
-import dev.signalbox.api.v1.GetRequest;
 import dev.signalbox.api.v1.Run;
 import dev.signalbox.cli.render.RunDifferences;
 import dev.signalbox.cli.render.RunDifferences.Difference;
@@ -105,8 +104,6 @@ public final class DiffCommand extends ClientCommand {
         ? ""
         : files.stream().map(Cells::printable).collect(Collectors.joining("\n", "\n", "\n"));
   }
-
-
 
   private String table(Run first, Run second, List<Difference> shown) {
     Terminal terminal = context.terminal();

@@ -1,6 +1,5 @@
 package dev.signalbox.cli.command.run;
 
-import dev.signalbox.api.v1.GetRequest;
 import dev.signalbox.api.v1.Job;
 import dev.signalbox.api.v1.JobSpec;
 import dev.signalbox.api.v1.LogsRequest;

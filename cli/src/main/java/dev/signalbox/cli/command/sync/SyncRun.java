@@ -3,7 +3,6 @@ package dev.signalbox.cli.command.sync;
 import dev.signalbox.api.v1.ApplyJobsRequest;
 import dev.signalbox.api.v1.FetchResponse;
 import dev.signalbox.api.v1.GetJobRequest;
-import dev.signalbox.api.v1.GetRequest;
 import dev.signalbox.api.v1.Job;
 import dev.signalbox.api.v1.JobDocument;
 import dev.signalbox.api.v1.JobStatus;
@@ -48,8 +47,7 @@ public record SyncRun(ProcessContext context, Session session, String job) imple
             RunRequest.newBuilder().setJob(job).setRequestId(UUID.randomUUID().toString()).build());
     notice("syncing in run " + started.getId() + " of the job " + job);
     JobStatus status = new Follower(session.link(), this, started.getToken()).follow();
-    Run run =
-        session.getRun(started.getId());
+    Run run = session.getRun(started.getId());
     int code = Outcomes.exitCode(status);
     printer.document(
         run, () -> code == ExitCode.SUCCEEDED ? changes(run.getTasks(0).getValuesMap()) : "");

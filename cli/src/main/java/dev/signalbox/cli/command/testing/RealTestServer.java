@@ -1,6 +1,5 @@
 package dev.signalbox.cli.command.testing;
 
-import dev.signalbox.api.v1.ListTaskStatesResponse;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.signalbox.api.v1.ApplyJobsRequest;
@@ -8,10 +7,10 @@ import dev.signalbox.api.v1.ApprovalAnswer;
 import dev.signalbox.api.v1.DataSourceServiceGrpc;
 import dev.signalbox.api.v1.DatasetServiceGrpc;
 import dev.signalbox.api.v1.DatasetUpdateInfo;
-import dev.signalbox.api.v1.GetRequest;
 import dev.signalbox.api.v1.IdentityServiceGrpc;
 import dev.signalbox.api.v1.LimitServiceGrpc;
 import dev.signalbox.api.v1.ListTaskStatesRequest;
+import dev.signalbox.api.v1.ListTaskStatesResponse;
 import dev.signalbox.api.v1.Run;
 import dev.signalbox.api.v1.RunDatasetsRequest;
 import dev.signalbox.api.v1.RunRequest;
@@ -222,7 +221,10 @@ final class RealTestServer implements JobTestServer {
     var list = ListTaskStatesRequest.newBuilder().setJob(job);
     try (Session session = Session.openQuietly(context, target)) {
       session
-          .list(TaskStateServiceGrpc.getListMethod(), list.build(), ListTaskStatesResponse::getStatesList)
+          .list(
+              TaskStateServiceGrpc.getListMethod(),
+              list.build(),
+              ListTaskStatesResponse::getStatesList)
           .forEach(each -> all.put(each.getTask(), each.getValuesMap()));
     }
     return all;

@@ -3,8 +3,6 @@ package dev.signalbox.cli.command.ui;
 import com.google.protobuf.Struct;
 import com.google.protobuf.Value;
 import dev.signalbox.api.v1.GetJobRequest;
-import dev.signalbox.api.v1.GetRequest;
-import dev.signalbox.api.v1.GetServerInfoRequest;
 import dev.signalbox.api.v1.ServerInfo;
 import dev.signalbox.cli.session.ClientCommand;
 import dev.signalbox.cli.session.NamespaceOption;
@@ -84,8 +82,6 @@ public final class UiCommand extends ClientCommand {
       return ExitCode.SUCCEEDED;
     }
   }
-
-  
 
   private static String root(Session session, ServerInfo info) {
     return UiLinks.root(info, session.link().reached())

@@ -204,8 +204,10 @@ public final class OptimusImport {
     specs.forEach(
         (path, spec) -> {
           String namespace = namespace(path).map(fields -> fields.text("name")).orElse("");
-          OptimusJob.Converted converted = new OptimusJob(spec, project, namespace).make(assets(path));
-          converted.job()
+          OptimusJob.Converted converted =
+              new OptimusJob(spec, project, namespace).make(assets(path));
+          converted
+              .job()
               .ifPresentOrElse(
                   job -> needs(job, path),
                   () ->

@@ -7,6 +7,7 @@ import java.util.function.Function;
 
 /**
  * An Optimus plugin: what a task or hook runs, and its default config and assets.
+ *
  * @param hookType pre, post or fail; empty if the plugin is not a hook
  * @param dependsOn hooks that run before this one, if the job has them
  * @param versions images and entry points by version; only in the newer file format

@@ -171,7 +171,10 @@ public final class Workflows implements Workload.Kind {
         change.accept(new RunWorkflow(found));
         try {
           return Optional.of(
-              new RunWorkflow(before.equals(specAndAnnotations(found)) ? found : api().resource(found).update()));
+              new RunWorkflow(
+                  before.equals(specAndAnnotations(found))
+                      ? found
+                      : api().resource(found).update()));
         } catch (KubernetesClientException e) {
           // Retry on a conflict: Argo or another server has updated the workflow.
           if (e.getCode() != Pods.CONFLICT) {

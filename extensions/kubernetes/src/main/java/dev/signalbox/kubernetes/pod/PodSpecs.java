@@ -271,7 +271,6 @@ public record PodSpecs(
     context.endSecurityContext();
   }
 
-
   private void program(ContainerBuilder main, Container asked) {
     List<String> argv = argv();
     for (int i = 0; i < argv.size(); i++) {
@@ -394,7 +393,6 @@ public record PodSpecs(
     }
     return List.copyOf(env.values());
   }
-
 
   private static void mounts(ContainerBuilder main, Container asked, List<Volume> volumes) {
     for (String mount : asked.mounts()) {

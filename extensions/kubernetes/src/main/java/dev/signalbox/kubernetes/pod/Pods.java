@@ -88,7 +88,8 @@ public final class Pods implements AutoCloseable {
     // Clear the cache: the watch of a previous client may have missed a pod's deletion.
     watched.clear();
     SharedIndexInformer<Pod> watch =
-        client.pods()
+        client
+            .pods()
             .inNamespace(namespace)
             .withLabel(PodSpecs.CLUSTER_LABEL, cluster)
             .runnableInformer(0)

@@ -1,11 +1,11 @@
 package dev.signalbox.ml.predict;
 
-import dev.signalbox.ml.model.Scorecard;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.ml.cluster.Centers;
 import dev.signalbox.ml.cluster.ClusterTotals;
 import dev.signalbox.ml.feature.FeatureMapping;
 import dev.signalbox.ml.model.Model;
+import dev.signalbox.ml.model.Scorecard;
 import dev.signalbox.ml.read.Batch;
 import dev.signalbox.ml.read.Select;
 import dev.signalbox.ml.table.Destination;
@@ -16,7 +16,6 @@ import dev.signalbox.sql.extended.ExtendedException;
 import dev.signalbox.sql.extended.ExtendedStatement;
 import java.io.IOException;
 import java.sql.SQLException;
-import java.util.Locale;
 import java.util.Map;
 
 /** TO EVALUATE of a KMeans model: one row with the loss, the inertia and the baseline's loss. */

@@ -1,6 +1,5 @@
 package dev.signalbox.ml.train;
 
-import dev.signalbox.ml.model.Scorecard;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.ml.cluster.Centers;
 import dev.signalbox.ml.cluster.ClusterTotals;
@@ -11,6 +10,7 @@ import dev.signalbox.ml.feature.FeatureMapping;
 import dev.signalbox.ml.feature.Label;
 import dev.signalbox.ml.learn.Matrix;
 import dev.signalbox.ml.model.Model;
+import dev.signalbox.ml.model.Scorecard;
 import dev.signalbox.ml.read.Batch;
 import dev.signalbox.ml.read.Batches;
 import dev.signalbox.ml.read.ColumnNames;

@@ -1,10 +1,10 @@
 package dev.signalbox.ml.train;
 
-import dev.signalbox.ml.model.Scorecard;
 import dev.signalbox.ml.feature.Label;
 import dev.signalbox.ml.feature.LabelDerivation;
 import dev.signalbox.ml.learn.Matrix;
 import dev.signalbox.ml.model.Model;
+import dev.signalbox.ml.model.Scorecard;
 import dev.signalbox.ml.net.Net;
 import dev.signalbox.ml.net.NetTrainer;
 import dev.signalbox.sql.child.ExtendedSql.Context;

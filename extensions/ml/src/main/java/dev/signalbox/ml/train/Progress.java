@@ -18,6 +18,4 @@ record Progress(Consumer<String> log, int rounds) {
       log.accept("round " + round + "/" + rounds + ":" + Scorecard.format(metrics));
     }
   }
-
-
 }

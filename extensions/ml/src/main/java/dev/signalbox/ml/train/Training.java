@@ -107,14 +107,14 @@ public final class Training implements AutoCloseable {
     long selected = training.rows().rows();
     checkMemory(features.width(), label.outputs(), "%,d rows of %,d features");
     log(
-            String.format(
-                Locale.ROOT,
-                "Training %s on %,d rows of %,d features to predict %s%s.",
-                estimator.label(),
-                selected,
-                features.width(),
-                label.column(),
-                label.classifies() ? " (" + label.outputs() + " classes)" : ""));
+        String.format(
+            Locale.ROOT,
+            "Training %s on %,d rows of %,d features to predict %s%s.",
+            estimator.label(),
+            selected,
+            features.width(),
+            label.column(),
+            label.classifies() ? " (" + label.outputs() + " classes)" : ""));
     List<String> columns = training.rows().columns().stream().map(Column::name).toList();
     Split split = validation == null ? split(training, earlier) : null;
     EncodedRows rows =

@@ -131,8 +131,7 @@ public final class CheckKeys {
   public static Action.Checks read(Fields task, String datasource, String setup) {
     List<Check> checks = new ArrayList<>();
     int problems = task.problems().count();
-    List<YamlNode.Entry> tables =
-        task.entries(TaskKeys.CHECKS.name());
+    List<YamlNode.Entry> tables = task.entries(TaskKeys.CHECKS.name());
     for (YamlNode.Entry entry : tables) {
       String table = entry.key().text();
       if (Bounds.bytes(table) > NAME_BYTES_MAX

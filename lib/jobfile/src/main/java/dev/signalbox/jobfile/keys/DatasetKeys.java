@@ -66,8 +66,7 @@ public final class DatasetKeys {
   }
 
   private static Optional<Map<String, String>> readDescriptions(Fields task, String key) {
-    List<YamlNode.Entry> entries =
-        task.entries(key);
+    List<YamlNode.Entry> entries = task.entries(key);
     Map<String, String> texts = new TreeMap<>();
     entries.stream()
         .filter(

@@ -145,7 +145,10 @@ public enum TaskKind {
                         .isPresent())
         // A "wait-for" without a target counts as FILE, whose parser reports the error.
         .filter(
-            kind -> kind.target().isEmpty() || kind == FILE || task.hasInside(kind.action, kind.target()))
+            kind ->
+                kind.target().isEmpty()
+                    || kind == FILE
+                    || task.hasInside(kind.action, kind.target()))
         .findFirst();
   }
 

@@ -131,8 +131,6 @@ public final class WaitForKeys {
     return name.text().matches("(group|user):\\S.{0,255}") || Role.parse(name.text()).isPresent();
   }
 
-
-
   /**
    * Adds {@code wait-for} to a task whose other settings are already read. {@code directory} is the
    * job file's directory, or empty if the job runs on another machine.

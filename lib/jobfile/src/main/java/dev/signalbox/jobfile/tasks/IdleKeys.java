@@ -7,7 +7,6 @@ import dev.signalbox.jobfile.keys.TaskKeys;
 import dev.signalbox.jobfile.keys.TaskKind;
 import dev.signalbox.jobfile.yaml.Fields;
 import dev.signalbox.jobfile.yaml.Problems;
-import dev.signalbox.jobfile.yaml.YamlNode;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -66,6 +65,4 @@ final class IdleKeys {
   private static boolean isText(Fields task, Key<?, ?> key, String text) {
     return key.node(task).filter(node -> node.text().equals(text)).isPresent();
   }
-
-
 }

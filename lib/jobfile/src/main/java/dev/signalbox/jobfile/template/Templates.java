@@ -116,7 +116,8 @@ public final class Templates {
           error.getReason() == ErrorReason.SYNTAX_ERROR
               || error.getReason() == ErrorReason.DISABLED;
       if (syntax || !jinjava.getGlobalConfig().isValidationMode()) {
-        String why = steps > STEPS_MAX ? "it takes more than " + STEPS_MAX + " steps" : describe(error);
+        String why =
+            steps > STEPS_MAX ? "it takes more than " + STEPS_MAX + " steps" : describe(error);
         throw new TemplateException(name, error.getLineno(), why);
       }
     }

@@ -385,8 +385,6 @@ public final class TestFile {
     return node.items().stream().map(YamlNode::text).toList();
   }
 
-
-
   private Expected expected(YamlNode node, boolean between, boolean real) {
     Fields fields = Fields.of(problems, "\"expect\"", node, EXPECT_KEYS);
     reject(

@@ -46,7 +46,6 @@ final class Encoders {
     };
   }
 
-
   static Vector.Encoder whole(int bits, boolean signed) {
     if (bits == Long.SIZE) {
       return signed ? Encoders::int64 : Encoders::uint64;
@@ -154,7 +153,6 @@ final class Encoders {
     }
   }
 
-
   static boolean date32(Value value, Block into) {
     try {
       long day = IsoText.date(text(value, Kind.DATE)).toEpochDay();
@@ -217,7 +215,6 @@ final class Encoders {
         ? Math.addExact(Math.multiplyExact(second, perSecond), fraction)
         : Math.addExact(Math.multiplyExact(second + 1, perSecond), fraction - perSecond);
   }
-
 
   static boolean binary(Value value, Block into) {
     if (!(value instanceof Value.Bytes bytes)) {

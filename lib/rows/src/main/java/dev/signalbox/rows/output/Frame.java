@@ -106,6 +106,7 @@ public sealed interface Frame {
 
   /**
    * The end of a statement. Statements are numbered from 1.
+   *
    * @param rows the number of rows returned or changed; -1 if unknown
    * @param error the database's message; empty if the statement succeeded
    * @param sqlState the SQLSTATE of the error; empty if there is none

@@ -37,6 +37,7 @@ public final class Unpacking {
 
   /**
    * The contents of a backup that are returned to the caller instead of being written to files.
+   *
    * @param summary empty if the backup was written by a release without summaries
    */
   public record Unpacked(

@@ -32,8 +32,6 @@ public record StateMetrics(Reader replica, LongSupplier wallClockMs) {
 
   private record Worker(String id, int slots, int used, boolean drained) {}
 
-  
-
   public void collect(Scrape scrape) {
     State state = replica.read(all -> all);
     long nowMs = wallClockMs.getAsLong();

@@ -16,6 +16,7 @@ import java.util.function.Function;
 
 /**
  * The configuration of an alert channel: see docs/guides/alerts.md.
+ *
  * @param url the receiver's URL, or a reference to it: {@code env:NAME} or {@code file:/PATH}
  * @param secret a reference to the key that signs messages; empty for none
  */

@@ -9,6 +9,7 @@ import java.util.function.Function;
 
 /**
  * The Armada settings: see docs/guides/armada.md.
+ *
  * @param ca a file of certificates to trust instead of the JDK's
  * @param password a reference: {@code env:NAME} or {@code file:/PATH}
  * @param tokenService issues tokens for the user and the password

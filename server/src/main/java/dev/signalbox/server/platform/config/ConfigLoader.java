@@ -1,6 +1,5 @@
 package dev.signalbox.server.platform.config;
 
-import java.util.stream.Stream;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.server.platform.config.Settings.Given;
 import dev.signalbox.server.platform.disk.Disk;
@@ -14,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Reads a server's configuration from its command line and configuration file. Every key is also an
@@ -177,9 +177,7 @@ public final class ConfigLoader {
     }
     boolean list = defaults().getOrDefault(key, "").equals("[]");
     List<String> values =
-        list
-            ? Stream.of(value.split(",", -1)).filter(s -> !s.isEmpty()).toList()
-            : List.of(value);
+        list ? Stream.of(value.split(",", -1)).filter(s -> !s.isEmpty()).toList() : List.of(value);
     options.add(new Given(key, values, list, "--" + key));
   }
 

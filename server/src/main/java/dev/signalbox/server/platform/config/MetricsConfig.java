@@ -4,6 +4,7 @@ import java.util.Optional;
 
 /**
  * The settings of {@code /metrics}.
+ *
  * @param listen an additional port for metrics and health checks, without TLS or credentials
  */
 public record MetricsConfig(Optional<Address> listen, int seriesMax) {

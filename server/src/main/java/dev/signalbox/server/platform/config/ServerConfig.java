@@ -27,6 +27,7 @@ import java.util.function.Function;
 /**
  * A server's configuration; docs/reference/configuration.md describes each key. It holds no
  * secrets, so it may be logged.
+ *
  * @param outputMax how much output an attempt may write
  * @param queues concurrency by queue name; always includes "default"
  * @param diskFreeMin submissions are rejected while less space is free
@@ -115,6 +116,7 @@ public record ServerConfig(
 
   /**
    * This node's worker.
+   *
    * @param slots how many attempts run at a time
    * @param envPass names of the server's environment variables that attempts see
    * @param resources the amounts that replace or add to those that the worker detects

@@ -15,7 +15,10 @@ public final class SecureUrls {
 
   /** Whether the URL passes {@link #isSecure} and has no query or fragment. */
   public static boolean isSecureBase(String text) {
-    return parse(text).filter(uri -> uri.getRawQuery() == null && uri.getRawFragment() == null).filter(SecureUrls::isSecure).isPresent();
+    return parse(text)
+        .filter(uri -> uri.getRawQuery() == null && uri.getRawFragment() == null)
+        .filter(SecureUrls::isSecure)
+        .isPresent();
   }
 
   /** Whether credentials may be sent to the URI: it must use TLS or a loopback address. */
@@ -30,8 +33,6 @@ public final class SecureUrls {
                 && InetAddresses.forUriString(host).isLoopbackAddress());
     return "https".equals(uri.getScheme()) || ("http".equals(uri.getScheme()) && loopback);
   }
-
-
 
   public static Optional<URI> parse(String text) {
     try {

@@ -9,6 +9,7 @@ import java.util.TreeMap;
 
 /**
  * The settings of the replica and of the leader.
+ *
  * @param worker this server's own worker
  * @param lease how long a worker may run tasks without reaching the leader
  * @param queues the concurrency of each queue by name, including the default queue

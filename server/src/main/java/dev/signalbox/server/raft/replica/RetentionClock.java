@@ -45,7 +45,8 @@ public final class RetentionClock {
   }
 
   /** The monotonic clock must also advance while the machine is suspended. */
-  public RetentionClock(InstantSource wall, LongSupplier monotonicNs, Duration retention, Seen seen) {
+  public RetentionClock(
+      InstantSource wall, LongSupplier monotonicNs, Duration retention, Seen seen) {
     this.wall = wall;
     this.monotonicNs = monotonicNs;
     this.retentionMs = retention.toMillis();

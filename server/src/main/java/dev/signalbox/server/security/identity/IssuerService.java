@@ -31,8 +31,6 @@ public record IssuerService(AuthStore store, SecretSeal seal) {
   private static final String CLAIMS =
       "iss sub aud iat nbf exp jti namespace run_kind run task attempt job job_version parent_job repository ref commit";
 
-  
-
   public void register(OperationTable table) {
     table.blocking(IdentityServiceGrpc.getSetIssuerMethod(), (_, request) -> set(request));
     table.blocking(IdentityServiceGrpc.getGetIssuerMethod(), (_, _) -> message(stored()));

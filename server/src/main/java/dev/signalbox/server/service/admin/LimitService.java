@@ -1,6 +1,5 @@
 package dev.signalbox.server.service.admin;
 
-import java.util.Optional;
 import dev.signalbox.api.v1.DeleteQueueRequest;
 import dev.signalbox.api.v1.GetNamespaceUsageRequest;
 import dev.signalbox.api.v1.LimitServiceGrpc;
@@ -42,6 +41,7 @@ import dev.signalbox.server.service.common.Roles;
 import dev.signalbox.wire.ResourceMessages;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;

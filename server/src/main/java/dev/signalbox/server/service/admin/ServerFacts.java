@@ -4,6 +4,7 @@ import java.util.List;
 
 /**
  * The information that a server reports about itself.
+ *
  * @param startMs in epoch milliseconds
  * @param dataDir an absolute path
  * @param httpAddress host:port of the HTTP API; empty if there is none

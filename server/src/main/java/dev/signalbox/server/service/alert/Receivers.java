@@ -283,10 +283,12 @@ public final class Receivers {
   private synchronized HttpClient client() {
     if (http == null) {
       // Some servers drop the body of a request that offers HTTP/2, and still answer 200.
-      http = HttpClient.newBuilder()
+      http =
+          HttpClient.newBuilder()
               .version(HttpClient.Version.HTTP_1_1)
               .connectTimeout(SEND_TIMEOUT)
               .build();
-      } return http;
+    }
+    return http;
   }
 }

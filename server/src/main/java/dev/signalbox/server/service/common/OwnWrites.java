@@ -1,8 +1,8 @@
 package dev.signalbox.server.service.common;
 
+import dev.signalbox.core.machine.Command;
 import dev.signalbox.core.machine.Decision;
 import dev.signalbox.server.raft.replica.Proposals;
-import dev.signalbox.core.machine.Command;
 import dev.signalbox.server.raft.replica.ReplicatedState;
 import dev.signalbox.server.rpc.ApiErrors;
 

@@ -103,7 +103,7 @@ public record FileService(
   }
 
   public WriteBlobResponse write(Caller caller, WriteBlobRequest request) {
-    FeatureLevel level = runs.replica().levels().latest();
+    FeatureLevel level = runs.replica().levels().active();
     if (!level.has(Feature.FILES)) {
       throw ApiErrors.rejected(Entry.rejection(level, Feature.FILES));
     }

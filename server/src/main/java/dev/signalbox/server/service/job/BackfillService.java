@@ -142,7 +142,7 @@ public record BackfillService(ReplicatedState replica, JobService jobs, RunHisto
 
   private List<String> statefulTasks(RegisteredJob job) {
     return job.spec().tasks().stream()
-        .filter(_ -> job.rules().limit(replica.levels().latest()).has(Feature.RECOVERY))
+        .filter(_ -> job.rules().limit(replica.levels().active()).has(Feature.RECOVERY))
         .filter(task -> !task.get(TaskOption.STATE).isEmpty())
         .map(TaskSpec::name)
         .toList();
@@ -178,7 +178,7 @@ public record BackfillService(ReplicatedState replica, JobService jobs, RunHisto
 
   private dev.signalbox.api.v1.Backfill begin(
       Caller caller, BackfillOrder order, BackfillRequest request) {
-    boolean triggers = request.getDownstream() && replica.levels().latest().has(Feature.DATASETS);
+    boolean triggers = request.getDownstream() && replica.levels().active().has(Feature.DATASETS);
     return done(
         caller,
         new ScheduleCommand.BeginBackfill(triggers ? order.withTriggers() : order),
@@ -263,8 +263,8 @@ public record BackfillService(ReplicatedState replica, JobService jobs, RunHisto
     Schedule past = job.schedule().withPast();
     Schedule schedule = request.getBeforeStart() ? past.withoutStart() : past;
     boolean triggered = TriggerWindows.applyTo(schedule);
-    if (triggered && !replica.levels().latest().has(Feature.READINESS)) {
-      throw ApiErrors.rejected(Entry.rejection(replica.levels().latest(), Feature.READINESS));
+    if (triggered && !replica.levels().active().has(Feature.READINESS)) {
+      throw ApiErrors.rejected(Entry.rejection(replica.levels().active(), Feature.READINESS));
     }
     var trigger = new TriggerTimes(replica.state(), job);
     long nowMs = System.currentTimeMillis();

@@ -30,7 +30,6 @@ import dev.signalbox.jobfile.JobFile.Result.Bad;
 import dev.signalbox.jobfile.JobFile.Result.Good;
 import dev.signalbox.jobfile.NamespaceWriter;
 import dev.signalbox.server.rpc.ApiErrors;
-import dev.signalbox.server.rpc.ServiceException;
 import dev.signalbox.server.service.common.Roles;
 import dev.signalbox.server.service.file.FileService;
 import dev.signalbox.server.service.torun.RunChains;
@@ -167,7 +166,7 @@ public final class Documents {
   }
 
   private static JobSpec withTables(JobSpec job, Submitter from) {
-    if (!from.state().levels().latest().has(Feature.DATASETS)) {
+    if (!from.state().levels().active().has(Feature.DATASETS)) {
       return job;
     }
     return JobTables.addTo(

@@ -50,7 +50,7 @@ final class Downstream {
     this.beforeStart = beforeStart;
     this.lineage = replica.state().lineage();
     this.jobs = lineage.jobs();
-    this.level = replica.levels().latest();
+    this.level = replica.levels().active();
     this.nowMs = nowMs;
   }
 

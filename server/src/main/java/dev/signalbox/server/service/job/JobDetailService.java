@@ -1,6 +1,5 @@
 package dev.signalbox.server.service.job;
 
-import dev.signalbox.server.service.common.ListQueries;
 import dev.signalbox.api.v1.DiffJobRequest;
 import dev.signalbox.api.v1.GetJobRequest;
 import dev.signalbox.api.v1.JobDiff;
@@ -24,6 +23,7 @@ import dev.signalbox.jobfile.schedule.ScheduleTimes;
 import dev.signalbox.server.rpc.ApiErrors;
 import dev.signalbox.server.rpc.Caller;
 import dev.signalbox.server.rpc.OperationTable;
+import dev.signalbox.server.service.common.ListQueries;
 import dev.signalbox.server.service.file.FileService;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;

@@ -1,6 +1,5 @@
 package dev.signalbox.server.service.job;
 
-import dev.signalbox.core.registry.Schedule;
 import dev.signalbox.api.v1.ApplyJobsRequest;
 import dev.signalbox.api.v1.ApplyJobsResponse;
 import dev.signalbox.api.v1.JobDocument;
@@ -23,6 +22,7 @@ import dev.signalbox.core.registry.JobCodec;
 import dev.signalbox.core.registry.JobDefinition;
 import dev.signalbox.core.registry.JobRegistry;
 import dev.signalbox.core.registry.RegisteredJob;
+import dev.signalbox.core.registry.Schedule;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.StoredTexts;
 import dev.signalbox.core.state.State;
@@ -306,13 +306,13 @@ final class JobPlan {
   }
 
   private Optional<Schedule> scheduleAfterwards(String job) {
-    return Optional.ofNullable(wanted.get(job)).map(JobDefinition::schedule).or(() -> now.get(job).map(RegisteredJob::schedule));
+    return Optional.ofNullable(wanted.get(job))
+        .map(JobDefinition::schedule)
+        .or(() -> now.get(job).map(RegisteredJob::schedule));
   }
 
   private boolean isScheduled(String job) {
-    return scheduleAfterwards(job)
-        .filter(schedule -> !schedule.isNone())
-        .isPresent();
+    return scheduleAfterwards(job).filter(schedule -> !schedule.isNone()).isPresent();
   }
 
   private List<String> eventVariables(String job) {

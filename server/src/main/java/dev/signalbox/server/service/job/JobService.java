@@ -195,7 +195,7 @@ public record JobService(
   /** Old feature levels cannot store the worker's name. Labels still pin the tasks to it. */
   private JobChange storable(JobChange change) {
     JobDefinition job = change.definition();
-    return job == null || replica.levels().latest().has(Feature.FILES)
+    return job == null || replica.levels().active().has(Feature.FILES)
         ? change
         : new JobChange(change.job(), change.version(), job.withWorker(""), change.source());
   }

@@ -48,7 +48,7 @@ public record Submitter(Caller caller, SubmissionRules rules, BlobPermits permit
 
   /** Expands SQL {@code TO RUN} statements, and rejects variables that cannot be substituted. */
   public JobSpec prepared(JobSpec job) {
-    if (!state.levels().latest().has(Feature.ENVIRONMENTS)
+    if (!state.levels().active().has(Feature.ENVIRONMENTS)
         && !EarlyVariables.names(job, job.params()).isEmpty()) {
       throw new ServiceException(
           ErrorCode.UPGRADE_REQUIRED,
@@ -65,7 +65,7 @@ public record Submitter(Caller caller, SubmissionRules rules, BlobPermits permit
     }
     JobSpec storable =
         job.withTasks(
-            job.tasks().stream().map(task -> task.storableAt(state.levels().latest())).toList());
+            job.tasks().stream().map(task -> task.storableAt(state.levels().active())).toList());
     JobSpec whole = rules.withChains(storable, valuesFor(job.name()));
     // An ad hoc run works on the same data as the registered job of its name. If that job keeps the
     // behavior from before feature level 5, this run must keep it too.

@@ -82,13 +82,13 @@ public record SyncReports(JobService jobs, Consumer<AuditEntry.Builder> audit, E
     }
     String commit = packed.values().text(GitSync.COMMIT).orElse("");
     var source = new GitSource(run.spec().name(), commit, key.run().value(), key.fence());
-    if (jobs.replica().levels().latest().has(Feature.COMMIT_DETAILS)) {
+    if (jobs.replica().levels().active().has(Feature.COMMIT_DETAILS)) {
       source =
           source.describedAs(
               packed.values().text(GitSync.AUTHOR).orElse(""),
               packed.values().text(GitSync.SUBJECT).orElse(""));
     }
-    if (jobs.replica().levels().latest().has(Feature.IDENTITY)) {
+    if (jobs.replica().levels().active().has(Feature.IDENTITY)) {
       source = GitSync.of(run.spec()).map(source::fetchedBy).orElse(source);
     }
     try {

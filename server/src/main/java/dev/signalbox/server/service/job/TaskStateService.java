@@ -12,8 +12,6 @@ import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
-import dev.signalbox.core.machine.Command;
-import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.run.StateKey;
 import dev.signalbox.core.taskstate.ClearJobState;
 import dev.signalbox.core.taskstate.SetTaskState;
@@ -80,7 +78,8 @@ public record TaskStateService(ReplicatedState replica, Proposals proposals) {
       }
     }
     TaskValues.check(request.getValuesMap(), ErrorCode.REQUEST_INVALID);
-    OwnWrites.propose(proposals, 
+    OwnWrites.propose(
+        proposals,
         new SetTaskState(key, request.getValuesMap(), Roles.author(caller, request.getAuthor())));
     OwnWrites.await(replica);
     return message(states(key.job()).getOrDefault(key.task(), unset(key)));
@@ -101,8 +100,6 @@ public record TaskStateService(ReplicatedState replica, Proposals proposals) {
     OwnWrites.propose(proposals, new SetTaskState(key, Map.of(), ""));
     return message(unset(key));
   }
-
-
 
   /** The names of the task's declared or stored values. Throws if there are none. */
   private Set<String> editableNames(Caller caller, StateKey key) {

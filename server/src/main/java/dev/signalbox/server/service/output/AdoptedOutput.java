@@ -110,7 +110,8 @@ final class AdoptedOutput {
     if (isHandOver(change)) {
       tasks.computeIfPresent(
           change.task(),
-          (task, previous) -> previous.with(previous.results().repeatAll(), previous.lines().repeatAll()));
+          (task, previous) ->
+              previous.with(previous.results().repeatAll(), previous.lines().repeatAll()));
     } else if (change.ofAttempt()
         ? AttemptState.values()[change.state()].terminal()
         : !change.ofRun() && TaskState.values()[change.state()].terminal()) {
@@ -123,11 +124,15 @@ final class AdoptedOutput {
     int results = isLine || !enabled ? 0 : results(response);
     if ((isLine || results > 0) && (tasks.containsKey(task) || needsEntry(task, attempt))) {
       Delivered previous = tasks.getOrDefault(task, Delivered.nothing(task));
-      int firstLine = isLine && previous.lines().total() == 0 ? fingerprint(response) : previous.firstLine();
+      int firstLine =
+          isLine && previous.lines().total() == 0 ? fingerprint(response) : previous.firstLine();
       tasks.put(
           task,
           new Delivered(
-              task, previous.results().plus(results), previous.lines().plus(isLine ? 1 : 0), firstLine));
+              task,
+              previous.results().plus(results),
+              previous.lines().plus(isLine ? 1 : 0),
+              firstLine));
     }
   }
 

@@ -45,7 +45,8 @@ final class FetchPage {
   private int changes;
   private int turn;
 
-  private FetchPage(Run run, Cursor cursor, OutputSource output, PageOptions options, boolean merged) {
+  private FetchPage(
+      Run run, Cursor cursor, OutputSource output, PageOptions options, boolean merged) {
     this.adopted = new AdoptedOutput(run, cursor.delivered(), merged);
     this.run = run;
     this.output = output;

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A fetched page for a client that wants only rows.
+ *
  * @param status the run's status as the reader sees it
  * @param notices the server's notices before the rows
  * @param result null if the page has neither rows nor the start of a result
@@ -31,6 +32,7 @@ public record RowPage(
 
   /**
    * Rows of one result.
+   *
    * @param database the kind of database, e.g. {@code duckdb}; empty if unknown
    * @param head the column header, even if the result began on an earlier page
    * @param rows each a single row or a packed batch

@@ -10,7 +10,6 @@ import dev.signalbox.api.v1.NoteServiceGrpc;
 import dev.signalbox.core.auth.Role;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Bounds;
-import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.note.ChangeNote;
 import dev.signalbox.core.note.RunNote;
 import dev.signalbox.core.note.RunNotes;
@@ -94,8 +93,6 @@ public record NoteService(RunFinder runs, Proposals proposals) {
     OwnWrites.propose(proposals, new ChangeNote(note.deleted()));
     return message(note);
   }
-
-
 
   private RunNotes notes() {
     return runs.replica().state().notes();

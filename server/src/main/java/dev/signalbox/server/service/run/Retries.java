@@ -38,7 +38,6 @@ import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.value.Values;
 import dev.signalbox.server.rpc.Caller;
-import dev.signalbox.server.rpc.ServiceException;
 import dev.signalbox.server.service.common.LaterRuns;
 import dev.signalbox.server.service.common.Roles;
 import dev.signalbox.server.service.common.RunFinder;
@@ -115,9 +114,9 @@ final class Retries {
         options.getLatest()
             ? jobs.withCommit(plain)
             : RunMetadata.withCommit(plain, RunMetadata.of(before).commit());
-    return runs.replica().levels().latest().has(Feature.DATASETS)
+    return runs.replica().levels().active().has(Feature.DATASETS)
         ? RunMetadata.repeating(
-            before, retry, LevelRules.at(runs.replica().levels().latest()).common())
+            before, retry, LevelRules.at(runs.replica().levels().active()).common())
         : retry;
   }
 
@@ -265,7 +264,7 @@ final class Retries {
         || options.getDoneCount() > 0) {
       throw rejected("tasks", "name either nodes of one dbt task, or whole tasks");
     }
-    if (!reusesResults() || !nodes.isPossible(runs.replica().levels().latest())) {
+    if (!reusesResults() || !nodes.isPossible(runs.replica().levels().active())) {
       throw rejected(
           "tasks", "this run cannot repeat single nodes; name their dbt task, or use --failed");
     }
@@ -298,7 +297,7 @@ final class Retries {
   /** Whether to resubmit the whole job and reuse earlier results, not just the selected tasks. */
   private boolean reusesResults() {
     return options.getLatest()
-        || (runs.replica().levels().latest().has(Feature.REUSED_RESULTS)
+        || (runs.replica().levels().active().has(Feature.REUSED_RESULTS)
             && before.submission().origin().hasWholeJob()
             && (!request.getUnfinished() || changedJobs(before, jobs).isEmpty()));
   }

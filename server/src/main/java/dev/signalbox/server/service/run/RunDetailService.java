@@ -1,6 +1,5 @@
 package dev.signalbox.server.service.run;
 
-import java.util.Set;
 import dev.signalbox.api.v1.GetRequest;
 import dev.signalbox.api.v1.ListTasksRequest;
 import dev.signalbox.api.v1.ListTasksResponse;
@@ -24,7 +23,6 @@ import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.run.TaskOutcomes;
 import dev.signalbox.core.run.TaskState;
-import dev.signalbox.core.text.Nearest;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.jobfile.JobWriter;
 import dev.signalbox.server.rpc.ApiErrors;
@@ -36,9 +34,9 @@ import dev.signalbox.server.service.common.RunFinder;
 import dev.signalbox.server.service.common.RunMessages;
 import dev.signalbox.server.service.job.TaskGraphs;
 import dev.signalbox.server.store.output.OutputSource;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.stream.IntStream;
 
@@ -158,7 +156,8 @@ public record RunDetailService(RunFinder runs, RunService service, OutputSource 
 
   /** The indexes of matching tasks. Child tasks are numbered above all possible task indexes. */
   private static int[] matching(Run run, List<Task> children, ListTasksRequest request) {
-    Set<TaskState> states = ListQueries.choices("state", request.getStatesList(), TaskState.class, TaskState::name);
+    Set<TaskState> states =
+        ListQueries.choices("state", request.getStatesList(), TaskState.class, TaskState::name);
     String search = request.getSearch().toLowerCase(Locale.ROOT);
     BiPredicate<String, TaskState> matches =
         (name, state) ->
@@ -177,8 +176,6 @@ public record RunDetailService(RunFinder runs, RunService service, OutputSource 
                 .map(at -> Bounds.TASKS_MAX + at))
         .toArray();
   }
-
-
 
   /** Prefers the job as submitted: the run's expanded tasks have no loops and conditions. */
   private static String definition(Run run, String name) {

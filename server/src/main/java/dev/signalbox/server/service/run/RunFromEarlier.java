@@ -34,7 +34,7 @@ record RunFromEarlier(RunRequest request, RunFinder runs, Caller caller) {
     if (request.getTasksCount() == 0) {
       throw rejected("from_run", "name the tasks to run with --task");
     }
-    FeatureLevel level = runs.replica().levels().latest();
+    FeatureLevel level = runs.replica().levels().active();
     if (!level.has(Feature.RECOVERY)) {
       throw ApiErrors.rejected(Entry.rejection(level, Feature.RECOVERY));
     }

@@ -12,7 +12,6 @@ import dev.signalbox.core.validation.SpecCheck;
 import dev.signalbox.core.value.Values;
 import dev.signalbox.jobfile.schedule.ScheduleTimes;
 import dev.signalbox.server.rpc.ApiErrors;
-import dev.signalbox.server.rpc.ServiceException;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.util.List;

@@ -25,7 +25,6 @@ import dev.signalbox.core.validation.SpecCheck;
 import dev.signalbox.core.validation.SpecCheck.Problem;
 import dev.signalbox.jobfile.JobFile.Result.Good;
 import dev.signalbox.server.rpc.ApiErrors;
-import dev.signalbox.server.rpc.ServiceException;
 import dev.signalbox.server.service.job.Documents;
 import dev.signalbox.server.service.job.SubmissionRules;
 import dev.signalbox.server.service.job.Submitter;

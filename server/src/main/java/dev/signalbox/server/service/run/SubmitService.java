@@ -74,7 +74,7 @@ public final class SubmitService {
     this.limits = rules.limits();
     this.windows =
         new RunWindows(
-            InstantSource.system(), () -> replica.levels().latest(), this::triggerWindow);
+            InstantSource.system(), () -> replica.levels().active(), this::triggerWindow);
     this.blocking = blocking;
   }
 
@@ -127,7 +127,7 @@ public final class SubmitService {
         caller,
         request,
         run ->
-            RunMetadata.mayBeRead(run.spec(), replica.levels().latest())
+            RunMetadata.mayBeRead(run.spec(), replica.levels().active())
                 ? RunMetadata.startedByEvent(run)
                 : run);
   }

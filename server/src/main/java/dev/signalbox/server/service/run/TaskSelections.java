@@ -35,7 +35,7 @@ record TaskSelections(ReplicatedState replica, Caller caller, Role role) {
   private static final int PROBLEMS_MAX = 5;
 
   void requireLevel() {
-    FeatureLevel level = replica.levels().latest();
+    FeatureLevel level = replica.levels().active();
     if (!level.has(Feature.REUSED_RESULTS)) {
       throw ApiErrors.rejected(Entry.rejection(level, Feature.REUSED_RESULTS));
     }
@@ -76,7 +76,7 @@ record TaskSelections(ReplicatedState replica, Caller caller, Role role) {
     return new RunContext(
         replica.jobs(),
         replica.state().values()::variable,
-        LevelRules.at(replica.levels().latest()).common());
+        LevelRules.at(replica.levels().active()).common());
   }
 
   private Submission dated(Submission next) {

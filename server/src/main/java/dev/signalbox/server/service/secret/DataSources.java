@@ -174,7 +174,8 @@ public final class DataSources {
     }
     if (!isKnown(stored)) {
       throw new CodedIOException(
-          ErrorCode.SQL_DATA_SOURCE_NOT_FOUND, missing(stored, task.namespace(), SharedValues.NONE));
+          ErrorCode.SQL_DATA_SOURCE_NOT_FOUND,
+          missing(stored, task.namespace(), SharedValues.NONE));
     }
     DataSourceConfig config = named.get(stored);
     return config == null

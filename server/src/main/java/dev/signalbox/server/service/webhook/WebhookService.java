@@ -240,7 +240,7 @@ public final class WebhookService {
   /** The prefix depends on the feature level, so that older servers derive the same id. */
   private String requestId(RegisteredJob job, Payload.Item item) {
     boolean byBody =
-        !item.unique() && job.rules().limit(replica.levels().latest()).has(Feature.RUN_ADMISSION);
+        !item.unique() && job.rules().limit(replica.levels().active()).has(Feature.RUN_ADMISSION);
     return (byBody ? Requests.OF_WEBHOOK_BODY : "webhook-")
         + Hashes.sha256Hex((job.name() + " " + item.id()).getBytes(UTF_8));
   }

@@ -4,6 +4,7 @@ import java.util.Arrays;
 
 /**
  * A run that has ended. Times are milliseconds since 1970.
+ *
  * @param name the job's name
  * @param state the ordinal of its RunState
  * @param summary extra fields for lists, encoded by the caller; small, and may be empty

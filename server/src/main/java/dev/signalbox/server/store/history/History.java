@@ -1,6 +1,5 @@
 package dev.signalbox.server.store.history;
 
-import java.util.concurrent.CompletableFuture;
 import dev.signalbox.core.codec.ByteReader.MalformedException;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.server.raft.search.RunRow;
@@ -18,6 +17,7 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.locks.ReentrantLock;
@@ -366,8 +366,7 @@ public final class History implements AutoCloseable {
     return due.size() > 1;
   }
 
-  private static <T> T await(CompletableFuture<T> future)
-      throws IOException, InterruptedException {
+  private static <T> T await(CompletableFuture<T> future) throws IOException, InterruptedException {
     try {
       return future.get();
     } catch (ExecutionException e) {

@@ -1,6 +1,5 @@
 package dev.signalbox.server.store.history;
 
-import org.jspecify.annotations.Nullable;
 import dev.signalbox.core.codec.ByteReader.MalformedException;
 import dev.signalbox.server.platform.disk.Disk;
 import dev.signalbox.server.store.history.Catalog.Sealed;
@@ -15,6 +14,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

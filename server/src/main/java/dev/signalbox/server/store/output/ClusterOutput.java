@@ -53,7 +53,7 @@ public final class ClusterOutput implements OutputSource {
   private final Group group;
   private final Replica replica;
   private final OtherServers others;
-  
+
   /** Outputs of attempts that ran here, and complete copies of others. */
   private final OutputStore own;
 

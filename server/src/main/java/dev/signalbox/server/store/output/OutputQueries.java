@@ -2,7 +2,6 @@ package dev.signalbox.server.store.output;
 
 import dev.signalbox.api.members.v1.QueryOutputRequest;
 import dev.signalbox.api.members.v1.QueryOutputResponse;
-import dev.signalbox.server.rpc.ServiceException;
 import java.io.IOException;
 
 /** Answers a query about an output on the server that has the file, without copying the file. */

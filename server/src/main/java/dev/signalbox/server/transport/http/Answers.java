@@ -1,15 +1,15 @@
 package dev.signalbox.server.transport.http;
 
-import java.io.IOException;
-import java.io.ByteArrayOutputStream;
-import java.io.UncheckedIOException;
-import java.util.zip.GZIPOutputStream;
 import com.google.protobuf.MessageOrBuilder;
 import dev.signalbox.api.v1.Error;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.server.rpc.ServiceException;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.zip.GZIPOutputStream;
 import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;

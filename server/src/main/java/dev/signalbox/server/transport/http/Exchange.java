@@ -54,7 +54,6 @@ final class Exchange {
     this.connection = connection;
   }
 
-
   String method() {
     return request.getMethod();
   }
@@ -146,7 +145,6 @@ final class Exchange {
   Presence client() {
     return new Presence(connection::watch);
   }
-
 
   void onResult(Consumer<Message> listener) {
     results = listener;

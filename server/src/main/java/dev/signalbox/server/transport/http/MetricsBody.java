@@ -1,11 +1,7 @@
 package dev.signalbox.server.transport.http;
 
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.function.BiConsumer;
-import java.util.zip.GZIPOutputStream;
 import org.eclipse.jetty.http.QuotedQualityCSV;
 
 /** Encodes the response of /metrics, for both ports that serve it. */
@@ -25,8 +21,6 @@ final class MetricsBody {
     headers.accept("Content-Encoding", "gzip");
     return Answers.gzip(plain);
   }
-
-
 
   private static boolean acceptsGzip(String acceptEncoding) {
     QuotedQualityCSV codings = new QuotedQualityCSV();

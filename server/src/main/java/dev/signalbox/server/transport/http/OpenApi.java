@@ -188,7 +188,6 @@ final class OpenApi {
     return ordered(mediaType, ordered("schema", schema));
   }
 
-
   /** Returns a reference to the message's schema, and generates it with its dependencies. */
   private Map<String, Object> schema(Descriptor message) {
     return switch (message.getFullName()) {

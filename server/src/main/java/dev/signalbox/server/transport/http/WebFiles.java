@@ -2,9 +2,7 @@ package dev.signalbox.server.transport.http;
 
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystem;
@@ -20,7 +18,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import java.util.zip.GZIPOutputStream;
 
 /** The files of the web UI as they are served. The build copies their sources to the class path. */
 final class WebFiles {
@@ -99,6 +96,4 @@ final class WebFiles {
   byte[] gzip(String name) {
     return compressed.computeIfAbsent(name, _ -> Answers.gzip(content(name).orElseThrow()));
   }
-
-
 }

@@ -227,7 +227,6 @@ public final class ServerSession implements Reports, AutoCloseable {
     }
   }
 
-
   private static FeatureLevel readableBy(Begin begin) {
     if (begin.getReadsLevel5()) {
       return FeatureLevel.L5;
@@ -241,9 +240,9 @@ public final class ServerSession implements Reports, AutoCloseable {
 
   private synchronized WorkerPort worker() {
     if (worker == null) {
- worker = workerFactory.apply(this);
- }
- return worker;
+      worker = workerFactory.apply(this);
+    }
+    return worker;
   }
 
   /** Handles the server's messages in order, one at a time. */
@@ -319,7 +318,6 @@ public final class ServerSession implements Reports, AutoCloseable {
       end(new IOException("the server ended the session"));
     }
   }
-
 
   public Path outputFile(AttemptKey key) {
     return uploads.file(key);

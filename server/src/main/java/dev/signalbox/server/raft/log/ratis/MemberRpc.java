@@ -1,6 +1,5 @@
 package dev.signalbox.server.raft.log.ratis;
 
-import org.apache.ratis.thirdparty.com.google.protobuf.CodedOutputStream;
 import dev.signalbox.server.raft.log.MemberCalls;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -34,6 +33,7 @@ import org.apache.ratis.server.ServerFactory;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
+import org.apache.ratis.thirdparty.com.google.protobuf.CodedOutputStream;
 import org.apache.ratis.thirdparty.com.google.protobuf.Message;
 import org.apache.ratis.thirdparty.com.google.protobuf.Parser;
 import org.slf4j.Logger;
@@ -301,9 +301,7 @@ public final class MemberRpc implements RpcType {
       }
       byte[] bytes = new byte[1 + request.getSerializedSize()];
       bytes[0] = (byte) kind.ordinal();
-      var out =
-          CodedOutputStream.newInstance(
-              bytes, 1, bytes.length - 1);
+      var out = CodedOutputStream.newInstance(bytes, 1, bytes.length - 1);
       request.writeTo(out);
       out.checkNoSpaceLeft();
       return answer.parseFrom(calls.call(address, bytes));

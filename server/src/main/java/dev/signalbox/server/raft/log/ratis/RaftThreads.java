@@ -1,10 +1,8 @@
 package dev.signalbox.server.raft.log.ratis;
 
-import dev.signalbox.worker.background.Scheduler;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
@@ -35,8 +33,6 @@ final class RaftThreads {
   void closing() {
     closing = true;
   }
-
-
 
   @FunctionalInterface
   interface Action<T> {

@@ -12,6 +12,7 @@ public record RatisConfig(
 
   /**
    * The initial membership. Once a log exists, the members are read only from it.
+   *
    * @param founders the members of a new group, including this one; empty when joining a group
    */
   public record Membership(String self, List<Group.Member> founders, MemberCalls calls) {

@@ -1,6 +1,5 @@
 package dev.signalbox.server.raft.log.ratis;
 
-import dev.signalbox.worker.background.Scheduler;
 import dev.signalbox.core.error.CodedIOException;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.level.FeatureLevel;
@@ -10,6 +9,7 @@ import dev.signalbox.server.raft.log.Group;
 import dev.signalbox.server.raft.log.Log;
 import dev.signalbox.server.raft.log.LogException;
 import dev.signalbox.server.raft.log.LogException.Kind;
+import dev.signalbox.worker.background.Scheduler;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.Objects;
@@ -263,7 +263,6 @@ public final class RatisLog implements Log {
   public CompletionStage<Throwable> failed() {
     return failed.minimalCompletionStage();
   }
-
 
   private void inBackground(Runnable task, long delayMs) {
     synchronized (background) {

@@ -1,4 +1,5 @@
 package dev.signalbox.server.raft.log.ratis;
+
 import java.util.function.LongSupplier;
 
 /** Counts what has been applied since the last snapshot and says when the next is due. */
@@ -13,8 +14,6 @@ final class SnapshotTrigger {
   private boolean writing;
   private boolean segmentsDone;
   private long notBeforeNs;
-
-  
 
   static final long RETRY_AFTER_NS = 10_000_000_000L;
 

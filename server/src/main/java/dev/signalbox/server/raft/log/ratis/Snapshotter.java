@@ -1,8 +1,8 @@
 package dev.signalbox.server.raft.log.ratis;
 
-import dev.signalbox.worker.background.Scheduler;
 import dev.signalbox.server.raft.log.DiskGate;
 import dev.signalbox.server.raft.log.ratis.StateMachineBridge.StateCopy;
+import dev.signalbox.worker.background.Scheduler;
 import java.io.IOException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
