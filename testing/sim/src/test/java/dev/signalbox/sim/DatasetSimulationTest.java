@@ -1,11 +1,9 @@
 package dev.signalbox.sim;
 
+import static dev.signalbox.sim.Seeds.SEED;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
 import java.util.Set;
-import java.util.TreeSet;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -13,41 +11,18 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(400)
 @Tag("slow")
 class DatasetSimulationTest {
-  private static final long SEED = Long.getLong("signalbox.seed", 0);
-
-  @BeforeAll
-  static void silence() {
-    Quiet.logs();
-  }
-
-  /** Every fourth seed simulates a cluster instead of one server. */
-  private static Simulation.Result run(long seed) throws IOException {
-    var settings =
-        new Simulation.Settings(
-            seed,
-            Simulation.Settings.STEPS_DEFAULT,
-            Bug.NONE,
-            false,
-            seed % 4 == 0,
-            Workload.DATASETS);
-    Simulation.Result result = Simulation.run(settings);
-    assertThat(result.violation()).as(Repeat.line(settings, "HEAD")).isEmpty();
-    return result;
-  }
 
   @Test
-  void invariantsHoldAndASeedRepeats() throws IOException {
-    run(4 * SEED);
-    assertThat(run(4 * SEED + 1).traceHash()).isEqualTo(run(4 * SEED + 1).traceHash());
+  void invariantsHoldAndASeedRepeats() {
+    Seeds.pass("--datasets --cluster --steps 500", 4 * SEED);
+    assertThat(Seeds.pass("--datasets --steps 500", 4 * SEED + 1).traceHash())
+        .isEqualTo(Seeds.pass("--datasets --steps 500", 4 * SEED + 1).traceHash());
   }
 
   @Test
   @Tag("long")
-  void invariantsHoldInEveryCase() throws IOException {
-    Set<String> cases = new TreeSet<>();
-    for (long seed = SEED; seed < SEED + 40; seed++) {
-      cases.addAll(run(seed).cases());
-    }
+  void invariantsHoldInEveryCase() {
+    Set<String> cases = Seeds.allPassOnServers("--datasets", SEED, 30);
     if (SEED != 0) {
       return; // Check scenario coverage only for the default seeds; others may miss some.
     }

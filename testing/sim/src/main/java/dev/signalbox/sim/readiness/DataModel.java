@@ -2,7 +2,7 @@ package dev.signalbox.sim.readiness;
 
 import dev.signalbox.core.registry.Schedule;
 import dev.signalbox.jobfile.schedule.ScheduleTimes;
-import dev.signalbox.sim.machine.Mismatch;
+import dev.signalbox.sim.world.Violation;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -31,7 +31,7 @@ final class DataModel {
   record Write(
       String dataset, Span span, Map<Source, Long> versions, boolean complete, boolean triggers) {}
 
-  private final Map<String, GeneratedJob> producerOf = new TreeMap<>();
+  private final Map<String, GraphNode> producerOf = new TreeMap<>();
   private final Map<String, List<Span>> scheduled = new TreeMap<>();
   private final List<Write> writes = new ArrayList<>();
   private final Map<Source, Long> latest = new LinkedHashMap<>();
@@ -39,9 +39,9 @@ final class DataModel {
   /** Sources that the user has rewritten without triggering downstream jobs. */
   private final Set<Source> notPassedOn = new LinkedHashSet<>();
 
-  void add(GeneratedJob job, Schedule schedule) {
+  void add(GraphNode job, Schedule schedule) {
     job.outputs().forEach(output -> producerOf.put(output, job));
-    if (job.kind() == GeneratedJob.Kind.PRODUCER) {
+    if (job.kind() == GraphNode.Kind.PRODUCER) {
       long fromMs = Instant.parse("2027-02-20T00:00:00Z").toEpochMilli();
       long toMs = Instant.parse("2027-05-01T00:00:00Z").toEpochMilli();
       scheduled.put(
@@ -106,7 +106,7 @@ final class DataModel {
   }
 
   private Stream<String> sourcesOf(String dataset) {
-    GeneratedJob job = Objects.requireNonNull(producerOf.get(dataset));
+    GraphNode job = Objects.requireNonNull(producerOf.get(dataset));
     return job.inputs().isEmpty()
         ? Stream.of(job.name())
         : job.inputs().stream().flatMap(this::sourcesOf);
@@ -115,33 +115,19 @@ final class DataModel {
   /** Throws unless the inputs are complete for the window, and all from the latest source data. */
   void checkRead(String reader, List<String> inputs, Span span) {
     for (String input : inputs) {
-      if (!covers(input, span)) {
-        throw new Mismatch(
-            "incomplete", reader + " reads " + input + ", which lacks data of " + span);
-      }
+      Violation.unless(covers(input, span), "incomplete: %s reads %s for %s", reader, input, span);
     }
     for (Write write : read(inputs, span)) {
-      if (!write.complete()) {
-        throw new Mismatch("half-written", reader + " for " + span + " reads " + write);
+      Violation.unless(write.complete(), "half-written: %s for %s reads %s", reader, span, write);
+      for (Source source : write.versions().keySet()) {
+        boolean current = Objects.equals(write.versions().get(source), latest.get(source));
+        Violation.unless(
+            current || notPassedOn.contains(source),
+            "mixed: %s reads %s, with an old %s",
+            reader,
+            write,
+            source);
       }
-      write
-          .versions()
-          .forEach(
-              (source, version) -> {
-                if (!version.equals(latest.get(source)) && !notPassedOn.contains(source)) {
-                  throw new Mismatch(
-                      "mixed",
-                      reader
-                          + " for "
-                          + span
-                          + " reads "
-                          + write
-                          + ", but "
-                          + source
-                          + " is at "
-                          + latest.get(source));
-                }
-              });
     }
   }
 }

@@ -6,14 +6,14 @@ import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunEvent;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunMetadata;
-import dev.signalbox.sim.machine.Cluster;
-import dev.signalbox.sim.machine.Mismatch;
+import dev.signalbox.sim.target.Machine;
+import dev.signalbox.sim.world.Violation;
+import dev.signalbox.sim.world.World;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
 
 /** Performs the reads and writes of all runs in the {@link DataModel}, and checks them there. */
@@ -22,30 +22,34 @@ final class Observer {
   private record Start(Span span, List<DataModel.Write> read) {}
 
   final DataModel model = new DataModel();
-  private final Cluster cluster;
-  private final Map<String, GeneratedJob> jobs;
-  private final Set<String> cases;
+  private final Machine machine;
+  private final Map<String, GraphNode> jobs;
+  private final World world;
   private final Map<RunId, Map<DataModel.Source, Long>> versions = new TreeMap<>();
   private final Map<String, List<Start>> starts = new TreeMap<>();
 
-  Observer(Cluster cluster, Map<String, GeneratedJob> jobs, Set<String> cases) {
-    this.cluster = cluster;
+  Observer(Machine machine, Map<String, GraphNode> jobs, World world) {
+    this.machine = machine;
     this.jobs = jobs;
-    this.cases = cases;
+    this.world = world;
   }
 
   void happened(RunEvent event) {
-    Run run = cluster.run(event.run());
-    GeneratedJob job = Objects.requireNonNull(jobs.get(run.spec().name()));
+    Run run = machine.run(event.run());
+    GraphNode job = jobs.get(run.spec().name());
+    if (job == null) {
+      return;
+    }
     switch (event) {
       case RunEvent.RunSubmitted _ -> submitted(run, job);
-      case RunEvent.AttemptAssigned assigned when assigned.task() > 0 ->
+      case RunEvent.AttemptAssigned assigned
+          when job.outputs().contains(run.taskSpec(assigned.task()).name()) ->
           write(run, job, assigned.task(), false);
       case RunEvent.AttemptEnded end when end.outcome().state() == AttemptState.SUCCEEDED -> {
-        if (end.task() > 0) {
+        if (job.outputs().contains(run.taskSpec(end.task()).name())) {
           write(run, job, end.task(), true);
-        } else if (job.kind() == GeneratedJob.Kind.WAITING) {
-          cases.add("wait-for");
+        } else if (job.kind() == GraphNode.Kind.WAITING) {
+          world.note("wait-for");
           model.checkRead(
               run.id() + " of " + job.name(), job.inputs(), Span.of(run.submission().params()));
         }
@@ -54,11 +58,12 @@ final class Observer {
     }
   }
 
-  private void submitted(Run run, GeneratedJob job) {
+  private void submitted(Run run, GraphNode job) {
     Map<String, String> params = run.submission().params();
     Span span = Span.of(params);
+    world.trace("submitted", run.id(), job.name(), run.submission().cause().name(), span);
     RunId retried = run.submission().origin().retried();
-    if (job.kind() == GeneratedJob.Kind.PRODUCER) {
+    if (job.kind() == GraphNode.Kind.PRODUCER) {
       versions.put(
           run.id(),
           retried != null
@@ -72,8 +77,8 @@ final class Observer {
         .filter(write -> span.takes(write.span()))
         .forEach(write -> found.putAll(write.versions()));
     versions.put(run.id(), found);
-    if (retried == null && job.kind() != GeneratedJob.Kind.WAITING) {
-      cases.add(
+    if (retried == null && job.kind() != GraphNode.Kind.WAITING) {
+      world.note(
           job.kind()
               + " by "
               + run.submission().cause()
@@ -92,21 +97,21 @@ final class Observer {
     Span span = now.span();
     Span other = earlier.span();
     if (span.key().equals(other.key())) {
-      cases.add("correction");
+      world.note("correction");
       if (now.read().stream()
           .allMatch(write -> earlier.read().stream().anyMatch(old -> old == write))) {
-        throw new Mismatch("twice", run.id() + " repeats " + span + " without new data");
+        throw new Violation("twice", run.id() + " repeats " + span + " without new data");
       }
     }
     boolean follows = span.isDays() && other.isDays() && span.fromDay() == other.toDay();
     boolean precedes = span.isDays() && other.isDays() && span.toDay() == other.fromDay();
     if ((follows && span.fromHour() != other.toHour())
         || (precedes && span.toHour() != other.fromHour())) {
-      throw new Mismatch("contiguous", run.id() + " has " + span + " beside " + other);
+      throw new Violation("contiguous", run.id() + " has " + span + " beside " + other);
     }
   }
 
-  private void write(Run run, GeneratedJob job, int task, boolean complete) {
+  private void write(Run run, GraphNode job, int task, boolean complete) {
     var write =
         new DataModel.Write(
             run.taskSpec(task).name(),
@@ -114,7 +119,7 @@ final class Observer {
             Objects.requireNonNull(versions.get(run.id())),
             complete,
             RunMetadata.triggers(run));
-    model.write(write, job.kind() == GeneratedJob.Kind.PRODUCER ? sourceOf(run) : null);
+    model.write(write, job.kind() == GraphNode.Kind.PRODUCER ? sourceOf(run) : null);
   }
 
   private static DataModel.Source sourceOf(Run run) {
@@ -127,7 +132,7 @@ final class Observer {
    * unless another input lacks data for that period.
    */
   @SuppressWarnings("ReferenceEquality") // Equal writes must be distinguished by identity.
-  void checkAllRead(GeneratedJob job) {
+  void checkAllRead(GraphNode job) {
     List<Start> runs = starts.getOrDefault(job.name(), List.of());
     for (DataModel.Write write :
         job.inputs().stream().flatMap(input -> model.current(input).stream()).toList()) {
@@ -135,13 +140,13 @@ final class Observer {
           && runs.stream().noneMatch(run -> run.read().stream().anyMatch(each -> each == write))
           && job.inputs().stream()
               .allMatch(input -> model.covers(input, widest(job, write.span())))) {
-        throw new Mismatch("stuck", job.name() + " has not run for " + write);
+        throw new Violation("stuck", job.name() + " has not run for " + write);
       }
     }
   }
 
   /** Returns a span that covers every window in which the job could process {@code span}. */
-  private Span widest(GeneratedJob job, Span span) {
+  private Span widest(GraphNode job, Span span) {
     boolean alike =
         job.inputs().stream()
             .flatMap(input -> model.current(input).stream())

@@ -5,31 +5,41 @@ import dev.signalbox.core.job.TriggerRule;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.run.Reuse;
 import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.run.TaskState;
 import dev.signalbox.core.taskstate.TaskStates;
-import dev.signalbox.sim.machine.Cluster;
-import dev.signalbox.sim.machine.Mismatch;
+import dev.signalbox.sim.check.Checker;
+import dev.signalbox.sim.target.Machine;
+import dev.signalbox.sim.world.Bug;
+import dev.signalbox.sim.world.Scenario;
+import dev.signalbox.sim.world.Violation;
 import java.util.List;
-import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Compares the data left by a failed and retried run with that of a fault-free run. */
-record Comparison(Execution recovered, Run last, Consumer<String> trace) {
-  /** Throws a {@link Mismatch} for the first difference. */
+record Comparison(Execution recovered, Run last) {
+  private static final int STEPS_MAX = 2_000;
+
+  /** Throws a {@link Violation} for the first difference. */
   void check() {
-    Execution clean = new Execution(new Cluster(FeatureLevel.CURRENT), new Random(0), trace);
-    recovered.cluster.state().jobs().all().stream()
-        .filter(job -> !job.name().equals(last.spec().name()))
-        .forEach(job -> clean.cluster.register(job.latest().text()));
-    for (String variable : List.of("x", "items")) {
-      clean.cluster.set(
-          variable, recovered.cluster.state().values().variable(variable).orElseThrow());
-    }
+    Scenario own = recovered.machine.checker().scenario();
+    var faultless =
+        new Scenario(own.world(), Set.of(), Bug.NONE, 0, FeatureLevel.CURRENT, own.workers(), 0);
+    own.world().trace("the clean run");
+    Execution clean = new Execution(new Machine(new Checker(faultless, false)), (_, _) -> {});
+    clean.machine.start();
+    last.submission().spec().nestedJobs().stream()
+        .distinct()
+        .forEach(
+            job ->
+                clean.machine.register(
+                    recovered.machine.state().jobs().get(job).orElseThrow().latest().text()));
+    recovered.variables.forEach(clean::set);
     Set<String> excused = new TreeSet<>();
     for (int task = 0; task < last.tasks().size(); task++) {
       Reuse.Result result = Reuse.resultOf(last, task).orElse(null);
@@ -42,13 +52,18 @@ record Comparison(Execution recovered, Run last, Consumer<String> trace) {
         excused.add(cell);
       }
     }
-    trace.accept("the clean run:");
+
     Submission same =
         Submission.of(last.submission().spec())
             .withValues(ValueNames.withoutVariables(last.submission().values()));
-    Run reference = clean.finish(clean.cluster.submit(same), 0, (_, _) -> {});
+    RunId id = clean.submit(same);
+    for (int step = 0; clean.machine.state().liveRuns() > 0; step++) {
+      Violation.unless(step < STEPS_MAX, "liveness: the clean run does not end");
+      clean.step(id, 0);
+    }
+    Run reference = clean.machine.run(id);
     if (reference.state() != RunState.SUCCEEDED) {
-      throw new Mismatch(
+      throw new Violation(
           "approval", "the run counts as repaired, but a clean run fails: " + reference.message());
     }
     if (excused.isEmpty()) {
@@ -57,18 +72,18 @@ record Comparison(Execution recovered, Run last, Consumer<String> trace) {
   }
 
   /**
-   * Checks that the retried run left all the data that the fault-free run did. Extra data is
-   * allowed, because failure handlers and branches that the retry no longer takes may have written
-   * it.
+   * Checks that the retried run left all the data that the fault-free run did. Tables and outputs
+   * that only it has are allowed, because failure handlers and branches that the retry no longer
+   * takes have written them.
    */
   private void compare(Execution clean, Run reference) {
-    clean.world.cells.forEach(
-        (cell, value) -> requireEqual("output", cell, value, recovered.world.cells.get(cell)));
-    clean.world.tables.forEach(
+    clean.outside.cells.forEach(
+        (cell, value) -> requireEqual("output", cell, value, recovered.outside.cells.get(cell)));
+    clean.outside.tables.forEach(
         (table, rows) -> {
           List<String> actual =
-              recovered.world.rows(table).stream()
-                  .filter(row -> rows.contains(row))
+              recovered.outside.rows(table).stream()
+                  .filter(row -> !isOfFormerItem(row, reference))
                   .sorted()
                   .toList();
           List<String> expected = rows.stream().sorted().toList();
@@ -76,13 +91,20 @@ record Comparison(Execution recovered, Run last, Consumer<String> trace) {
               expected.isEmpty() ? "rows" : kindOf(expected.getFirst()), table, expected, actual);
         });
     for (TaskStates.Stored stored :
-        clean.cluster.state().taskStates().ofJob(reference.spec().name())) {
+        clean.machine.state().taskStates().ofJob(reference.spec().name())) {
       requireEqual(
           "state",
           stored.key().task(),
           stored.values(),
-          recovered.cluster.state().taskStates().values(stored.key()));
+          recovered.machine.state().taskStates().values(stored.key()));
     }
+  }
+
+  /** Whether a loop has appended the row for an item that the user has since removed. */
+  private static boolean isOfFormerItem(String row, Run reference) {
+    return kindOf(row).equals("append")
+        && IntStream.range(0, reference.tasks().size())
+            .noneMatch(task -> OutsideWorld.cell(reference, task).equals(row));
   }
 
   private static String kindOf(String row) {
@@ -92,7 +114,8 @@ record Comparison(Execution recovered, Run last, Consumer<String> trace) {
   private static void requireEqual(
       String kind, String name, Object expected, @Nullable Object actual) {
     if (!expected.equals(actual)) {
-      throw new Mismatch(kind, name + " is " + actual + ", but " + expected + " after a clean run");
+      throw new Violation(
+          kind, name + " is " + actual + ", but " + expected + " after a clean run");
     }
   }
 }

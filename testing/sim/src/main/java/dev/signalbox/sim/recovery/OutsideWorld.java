@@ -8,7 +8,7 @@ import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.StateKey;
-import dev.signalbox.sim.machine.Mismatch;
+import dev.signalbox.sim.world.Violation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -96,10 +96,10 @@ final class OutsideWorld {
       return Outcome.exited(99);
     }
     if (env.containsKey("ID") && !resources.containsKey(env.get("ID"))) {
-      throw new Mismatch("resource", spec.name() + " uses a resource that was released");
+      throw new Violation("resource", spec.name() + " uses a resource that was released");
     }
     if ("deploy".equals(env.get("OP")) && !approved.contains(inputs)) {
-      throw new Mismatch("approval", spec.name() + " deploys without an approval of: " + inputs);
+      throw new Violation("approval", spec.name() + " deploys without an approval of: " + inputs);
     }
     String value = "h" + Integer.toHexString((cell(run, task) + env.get("V") + inputs).hashCode());
     cells.put(cell(run, task), value);
