@@ -6,7 +6,7 @@ import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunEvent;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunMetadata;
-import dev.signalbox.sim.target.Machine;
+import dev.signalbox.sim.system.Machine;
 import dev.signalbox.sim.world.Violation;
 import dev.signalbox.sim.world.World;
 import java.util.ArrayList;

@@ -29,7 +29,7 @@ import dev.signalbox.core.state.State;
 import dev.signalbox.core.submission.RunCommand;
 import dev.signalbox.jobfile.schedule.ScheduleTimes;
 import dev.signalbox.sim.check.RunLog;
-import dev.signalbox.sim.target.Machine;
+import dev.signalbox.sim.system.Machine;
 import dev.signalbox.sim.workload.Workload;
 import dev.signalbox.sim.world.Violation;
 import java.time.Instant;

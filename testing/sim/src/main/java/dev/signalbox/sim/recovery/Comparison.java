@@ -11,7 +11,7 @@ import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.run.TaskState;
 import dev.signalbox.core.taskstate.TaskStates;
 import dev.signalbox.sim.check.Checker;
-import dev.signalbox.sim.target.Machine;
+import dev.signalbox.sim.system.Machine;
 import dev.signalbox.sim.world.Bug;
 import dev.signalbox.sim.world.Scenario;
 import dev.signalbox.sim.world.Violation;

@@ -17,7 +17,7 @@ import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.submission.RunCommand;
 import dev.signalbox.core.value.Values;
 import dev.signalbox.sim.check.RunLog;
-import dev.signalbox.sim.target.Machine;
+import dev.signalbox.sim.system.Machine;
 import dev.signalbox.sim.world.World;
 import java.util.List;
 import java.util.Map;

@@ -21,7 +21,7 @@ import dev.signalbox.core.run.TaskState;
 import dev.signalbox.core.value.Values;
 import dev.signalbox.sim.job.JobCatalog;
 import dev.signalbox.sim.job.JobGenerator;
-import dev.signalbox.sim.target.Machine;
+import dev.signalbox.sim.system.Machine;
 import dev.signalbox.sim.workload.Workload;
 import dev.signalbox.sim.world.Violation;
 import java.util.ArrayList;

@@ -9,7 +9,7 @@ import dev.signalbox.core.queue.Capabilities;
 import dev.signalbox.core.queue.Capability;
 import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.core.setting.ChangeSettings;
-import dev.signalbox.sim.target.Target;
+import dev.signalbox.sim.system.Target;
 import dev.signalbox.sim.world.Scenario;
 import dev.signalbox.sim.world.Trait;
 import java.util.List;

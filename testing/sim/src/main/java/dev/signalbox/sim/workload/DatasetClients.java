@@ -11,7 +11,7 @@ import dev.signalbox.core.schedule.BackfillOrder;
 import dev.signalbox.core.schedule.ScheduleCommand;
 import dev.signalbox.core.schedule.Tick;
 import dev.signalbox.sim.job.JobCatalog;
-import dev.signalbox.sim.target.Target;
+import dev.signalbox.sim.system.Target;
 import dev.signalbox.sim.world.Bug;
 import java.util.ArrayList;
 import java.util.List;

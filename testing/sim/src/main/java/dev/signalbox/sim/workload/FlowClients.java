@@ -12,7 +12,7 @@ import dev.signalbox.core.submission.RunCommand;
 import dev.signalbox.core.taskstate.SetTaskState;
 import dev.signalbox.sim.check.RunLog;
 import dev.signalbox.sim.job.LargestSpecs;
-import dev.signalbox.sim.target.Target;
+import dev.signalbox.sim.system.Target;
 import dev.signalbox.sim.world.Trait;
 import java.util.List;
 import java.util.Map;

@@ -12,7 +12,7 @@ import dev.signalbox.core.schedule.ScheduleCommand;
 import dev.signalbox.core.schedule.Tick;
 import dev.signalbox.core.submission.RunCommand;
 import dev.signalbox.sim.job.JobCatalog;
-import dev.signalbox.sim.target.Target;
+import dev.signalbox.sim.system.Target;
 import dev.signalbox.sim.world.Trait;
 import java.util.List;
 import java.util.Map;

@@ -9,7 +9,7 @@ import dev.signalbox.core.run.StopCause;
 import dev.signalbox.core.run.Usage;
 import dev.signalbox.sim.check.RunLog;
 import dev.signalbox.sim.job.Programs;
-import dev.signalbox.sim.target.Machine;
+import dev.signalbox.sim.system.Machine;
 import dev.signalbox.sim.world.Trait;
 
 /**

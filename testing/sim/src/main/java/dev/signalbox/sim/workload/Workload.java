@@ -5,7 +5,7 @@ import dev.signalbox.core.machine.Command;
 import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.state.State;
 import dev.signalbox.sim.check.Checker;
-import dev.signalbox.sim.target.Target;
+import dev.signalbox.sim.system.Target;
 import dev.signalbox.sim.world.Scenario;
 import dev.signalbox.sim.world.World;
 import java.util.function.Consumer;
