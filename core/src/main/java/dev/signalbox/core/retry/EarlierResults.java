@@ -394,4 +394,25 @@ final class EarlierResults {
         .filter(before -> before.action().equals(task.action()))
         .map(_ -> checkpoints.get(task.name()));
   }
+
+  /**
+   * If all of these tasks are teardowns, returns their successful set-up tasks, and the loops and
+   * nested jobs around them. A retry must reach those even if it leaves out their dependencies, or
+   * it could never release the resources.
+   */
+  Set<String> setUpsAndCallers(Set<String> teardowns) {
+    Set<String> names = new TreeSet<>();
+    for (String name : teardowns) {
+      TaskSpec teardown = specs.get(name);
+      if (teardown == null || teardown.get(TaskOption.TEARS_DOWN).isEmpty()) {
+        return Set.of();
+      }
+      teardown.get(TaskOption.TEARS_DOWN).stream()
+          .map(teardown::sibling)
+          .filter(setUp -> results.containsKey(setUp) || expanded.contains(setUp))
+          .forEach(names::add);
+      expanded.stream().filter(caller -> name.startsWith(caller + ".")).forEach(names::add);
+    }
+    return names;
+  }
 }

@@ -63,7 +63,7 @@ public record RetryFamily(List<Run> chain, List<Run> others) {
    * Whether the user selected only failed teardown (clean-up) tasks. Such a retry must continue the
    * run in which they failed, because they need the outputs of that run's set-up tasks.
    */
-  boolean releasesOnly(Selection selection) {
+  public boolean releasesOnly(Selection selection) {
     return !selection.tasks().isEmpty()
         && Teardowns.names(Teardowns.unreleased(retried())).containsAll(selection.tasks());
   }

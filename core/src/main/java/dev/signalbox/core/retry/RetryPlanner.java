@@ -78,7 +78,13 @@ public final class RetryPlanner {
       List<String> leftOut,
       Set<String> names,
       List<String> problems,
-      Trial trial) {}
+      Trial trial) {
+    /** Whether the selected tasks exist, and conditions leave any work to do. */
+    public boolean runsAnyOf(Selection selection) {
+      return names.containsAll(selection.tasks())
+          && !(tasks.isEmpty() && !selection.tasks().isEmpty() && selection.done().isEmpty());
+    }
+  }
 
   /**
    * The outcome of simulating the retry. The bit sets hold task indexes.
@@ -223,6 +229,7 @@ public final class RetryPlanner {
     job.tasks().stream()
         .filter(task -> members.containsAll(task.needs()))
         .forEach(task -> forced.remove(task.name()));
+    forced.addAll(earlier.setUpsAndCallers(chosen));
     return forced;
   }
 

@@ -387,4 +387,20 @@ class RetryRulesTest {
         .isEqualTo(CopyIds.of(jobs.run(), 0))
         .startsWith("r1@");
   }
+
+  @Test
+  void aTeardownInAFailureHandlerCanBeRetried() {
+    jobs.register(
+        "name: inner\ntasks: {create: {script: x}, drop: {tears-down: create, needs: create, script: x}}");
+    jobs.submit(
+        "tasks: {work: {script: x}, handler: {job: inner, needs: work, when: first-failed}}");
+    jobs.exit("work", 1);
+    jobs.succeed("handler.create");
+    jobs.exit("handler.drop", 1);
+    Run first = jobs.run();
+    retry(first, new Selection(List.of("handler.drop"), false, List.of()));
+    assertThat(jobs.running()).containsExactly("handler.drop");
+    jobs.succeed("handler.drop");
+    assertThat(jobs.repair(first).unreleased()).isEmpty();
+  }
 }

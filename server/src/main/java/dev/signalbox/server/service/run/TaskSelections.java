@@ -65,6 +65,11 @@ record TaskSelections(ReplicatedState replica, Caller caller, Role role) {
   PlannedRetry plan(Submission next, RetryFamily family, Selection selection, String owner) {
     PlannedRetry planned =
         PlannedRetry.of(dated(next), family, selection, context(), replica.state().taskStates());
+    if (family.releasesOnly(selection) && !planned.plan().runsAnyOf(selection)) {
+      throw rejected(
+          "tasks",
+          "a retry would not reach this teardown, because a variable, a parameter or a job has changed since the run; restore it for this retry");
+    }
     check(planned.plan(), selection, owner);
     if (!planned.conflict().isEmpty()) {
       throw rejected("retry", planned.conflict());

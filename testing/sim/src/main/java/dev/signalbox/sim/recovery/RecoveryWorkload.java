@@ -62,6 +62,10 @@ public final class RecoveryWorkload extends Workload {
 
   private final Map<String, Integer> succeeded = new TreeMap<>();
 
+  /** The current variables, while those of an earlier run are restored. */
+  private final Map<String, String> suspended = new TreeMap<>();
+
+  private final Map<RunId, Map<String, String>> variablesOf = new TreeMap<>();
   private int step;
   private boolean updated;
   private boolean otherParams;
@@ -116,6 +120,7 @@ public final class RecoveryWorkload extends Workload {
       execution.step(current, retries == 0 ? 0.25 : needsFaults() ? 0.15 : 0);
     } else if (current != null) {
       recordSuccesses(machine.run(current));
+      variablesOf.put(current, new TreeMap<>(execution.variables));
       current = null;
     } else if (!repaired && (retries < RANDOM_RETRIES || !world.faultsOn())) {
       recover(machine.history(JOB).getFirst());
@@ -129,6 +134,8 @@ public final class RecoveryWorkload extends Workload {
 
   private void recover(Run first) {
     Violation.unless(retries < RETRIES_MAX, "unrepaired: %s after %s retries", first.id(), retries);
+    suspended.forEach(execution::set);
+    suspended.clear();
     Optional<Run> repairer = repairer(first);
     boolean releases = (repairer.isPresent() || hasCompleteRun()) && releasesAny();
     if (!releases && repairer.isPresent()) {
@@ -199,7 +206,13 @@ public final class RecoveryWorkload extends Workload {
       if (!teardowns.isEmpty()) {
         world.note("release");
 
-        submit(run, next(run, false, Map.of()), new Selection(teardowns, false, List.of()));
+        Selection selection = new Selection(teardowns, false, List.of());
+        if (!submit(run, next(run, false, Map.of()), selection)) {
+          // Follow the server's advice, and restore the variables that the run had.
+          suspended.putAll(execution.variables);
+          variablesOf.getOrDefault(run.id(), Map.of()).forEach(execution::set);
+          submit(run, next(run, false, Map.of()), selection);
+        }
         return true;
       }
     }
@@ -291,13 +304,9 @@ public final class RecoveryWorkload extends Workload {
     world.trace("retry", before.id(), next.origin().version(), next.params(), selection);
     world.trace("  runs", plan.tasks(), "leaves", plan.leftOut(), planned.warnings());
     world.trace("  problems", plan.problems().toString(), planned.conflict());
-    // After the random retries, only teardowns are selected by name.
-    boolean known = plan.names().containsAll(selection.tasks());
-    Violation.unless(
-        known || retries < RANDOM_RETRIES, "unreleasable: %s %s", before.id(), selection.tasks());
     if (!planned.conflict().isEmpty()
         || (!selection.all() && !plan.problems().isEmpty())
-        || !known) {
+        || !plan.runsAnyOf(selection)) {
       return false;
     }
     for (String name : selection.done()) {
