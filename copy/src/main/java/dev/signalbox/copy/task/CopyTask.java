@@ -364,7 +364,7 @@ public final class CopyTask implements Copy {
           .log()
           .line(spec.load() + ": " + ErrorCode.COPY_INVALID.textOf(String.valueOf(e.getMessage())));
       target()
-          .warnOfRules("the file is read as in release 0.4, because the current reader refuses it");
+          .warnOfRules("the file is read as in release 0.4, because the current reader rejects it");
       return write(all.withGuessedHeader(), outputs);
     }
   }

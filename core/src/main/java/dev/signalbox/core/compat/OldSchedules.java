@@ -8,7 +8,7 @@ import dev.signalbox.core.schedule.Tick;
 import java.util.List;
 import java.util.Optional;
 
-/** Schedules and backfills at older levels. */
+/** Schedules and backfills at older feature levels. */
 final class OldSchedules {
   private OldSchedules() {}
 

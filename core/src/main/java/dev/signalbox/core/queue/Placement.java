@@ -61,7 +61,7 @@ public final class Placement {
     return first == null ? waits(readyQueues, workers) : Optional.of(first.choice());
   }
 
-  /** The next run of each queue that has room, and the next task of each namespace. */
+  /** The best queued run of each queue, and each namespace's best task of its started runs. */
   private static Collection<Candidate> candidates(
       ReadyQueues readyQueues, EligibleWorkers workers) {
     TreeMap<Demand.QueueKey, Candidate> next = new TreeMap<>();

@@ -92,7 +92,7 @@ public final class Quotas {
                     : Optional.of(budget.room(namespace)));
   }
 
-  /** Describes the exhausted quota that blocks the task. Tasks without a slot are never blocked. */
+  /** Describes the exhausted quota that blocks the task. Waits have no quota. */
   public Optional<String> lacksForTask(Run run, int task) {
     return lacksForTask(namespaceOf(run), Requirements.of(run, task));
   }

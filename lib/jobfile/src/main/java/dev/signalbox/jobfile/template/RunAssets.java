@@ -45,7 +45,7 @@ public final class RunAssets {
           return new TaskFiles(
               Map.of(),
               ErrorCode.TEMPLATE_RENDER_FAILED.message(
-                  "the assets of this run and its sub-jobs exceed the display limit of"
+                  "the assets of this run and its nested jobs exceed the display limit of"
                       + " 32 MiB"));
         }
         nested.files().forEach((name, content) -> all.put(task.name() + "/" + name, content));
