@@ -80,6 +80,7 @@ public record LevelRules(
           new OldReadiness.Level3(),
           new OldReadiness.Level3(),
           new OldReadiness.Level4(),
+          new OldReadiness.Level5(),
           new ReadinessRules());
   private static final List<AlertRules> ALERTS =
       List.of(

@@ -4,6 +4,7 @@ import dev.signalbox.core.dataset.DataWindow;
 import dev.signalbox.core.dataset.Dataset;
 import dev.signalbox.core.dataset.DatasetView;
 import dev.signalbox.core.dataset.DatasetsChanged;
+import dev.signalbox.core.dataset.Hold;
 import dev.signalbox.core.dataset.Inbox;
 import dev.signalbox.core.dataset.Match;
 import dev.signalbox.core.dataset.Pending;
@@ -31,7 +32,15 @@ import org.jspecify.annotations.Nullable;
 final class OldReadiness {
   private OldReadiness() {}
 
-  static class Level4 extends ReadinessRules {
+  static class Level5 extends ReadinessRules {
+    /** A retry that is cancelled before it starts hides the failure that it was to repair. */
+    @Override
+    public boolean concernsExistingData(Hold hold) {
+      return true;
+    }
+  }
+
+  static class Level4 extends Level5 {
     @Override
     public Optional<String> waitOf(
         DatasetView state, Plan plan, Predicate<String> visible, boolean advice) {

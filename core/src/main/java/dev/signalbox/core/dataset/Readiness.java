@@ -363,14 +363,17 @@ public final class Readiness {
     if (job.equals(consumer)) {
       return backfill ? Optional.empty() : ofPreviousRun();
     }
+    Optional<String> gap = state.plans().lacks(job, needed);
     Optional<Hold> hold =
         first(
             state
                 .datasets()
                 .holds()
                 .onWholeJob(job)
+                .filter(
+                    each -> gap.isPresent() || state.readinessRules().concernsExistingData(each))
                 .filter(each -> needed.needs(Objects.requireNonNull(each.window()).tick())));
-    Optional<String> gap = state.plans().lacks(job, needed);
+
     if (gap.isEmpty() && !waitsForWork && !backfill) {
       return Optional.empty();
     }

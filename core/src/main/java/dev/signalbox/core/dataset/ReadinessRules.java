@@ -51,6 +51,11 @@ public class ReadinessRules {
     return blockers.isEmpty();
   }
 
+  /** Whether an unfinished run matters for a time that its job has completed before. */
+  public boolean concernsExistingData(Hold hold) {
+    return hold.phase() != Hold.Phase.FAILED_EARLY;
+  }
+
   /** Called before an ended task updates its datasets. */
   public void taskEnded(Step<? extends DatasetView> step, Run run, int task) {}
 

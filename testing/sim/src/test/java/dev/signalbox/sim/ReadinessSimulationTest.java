@@ -53,4 +53,10 @@ class ReadinessSimulationTest {
     Seeds.violate(
         "--readiness --only --level 4", 500, "incomplete", "half-written", "mixed", "contiguous");
   }
+
+  @Test
+  @Tag("slow")
+  void aCancelledRetryDoesNotHideAHalfFailedRun() {
+    assertThat(Seeds.allPass("--readiness", 516, 1)).contains("retry");
+  }
 }

@@ -15,6 +15,7 @@ import dev.signalbox.sim.world.Violation;
 import java.util.Collection;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 /** Checks the concurrency limits of jobs, and that fair share starves no namespace. */
 final class LimitRules {
@@ -109,6 +110,12 @@ final class LimitRules {
   private void checkFairShare(State state, Run run, Collection<Run> live) {
     String queue = run.spec().queue();
     String namespace = FullName.namespace(run.spec().name());
+    // A run that starts with a wait takes no slot from the runs that it passes.
+    boolean onlyWaits =
+        run.attemptsTotal() > 0
+            && IntStream.range(0, run.tasks().size())
+                .filter(task -> !run.task(task).attempts().isEmpty())
+                .noneMatch(task -> run.taskSpec(task).action().takesSlot());
     Map<String, Integer> before = new TreeMap<>(passed);
     passed.keySet().removeIf(waits -> waits.startsWith(queue + " "));
     for (Run other : live) {
@@ -118,7 +125,7 @@ final class LimitRules {
           && !theirs.equals(namespace)
           && needsOnlyASlot(state, other)) {
         String waits = queue + " " + theirs;
-        int times = before.getOrDefault(waits, 0) + 1;
+        int times = before.getOrDefault(waits, 0) + (onlyWaits ? 0 : 1);
         passed.put(waits, times);
         Violation.unless(times <= PASSED_MAX, "turns: %s is passed over in %s", theirs, queue);
       }
