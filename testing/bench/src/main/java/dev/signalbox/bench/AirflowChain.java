@@ -3,10 +3,7 @@ package dev.signalbox.bench;
 import java.nio.file.Path;
 import java.util.List;
 
-/**
- * Compares a DAG of Python tasks imported into Signalbox with the same DAG on Airflow's
- * LocalExecutor.
- */
+/** Compares an imported DAG of Python tasks with the same DAG on Airflow's LocalExecutor. */
 final class AirflowChain {
   private static final int TASKS = 20;
   private static final int RUNS = 3;

@@ -18,12 +18,7 @@ import java.util.Optional;
 
 /** The system's Chromium, with a new profile. It times page loads from inside the page. */
 final class BenchBrowser implements AutoCloseable {
-  /**
-   * The result of a page load.
-   *
-   * @param ms from the start of the navigation until the content has been painted
-   * @param content the value that the tab's probe returned
-   */
+  /** The time from navigation until a page's content is painted, and what its probe returned. */
   record Painted(double ms, String content) {}
 
   private static final int WIDTH = 1440;

@@ -30,11 +30,7 @@ final class BenchCluster implements AutoCloseable {
     this.more = more;
   }
 
-  /**
-   * Starts the servers one at a time.
-   *
-   * @param more extra arguments for each server
-   */
+  /** Starts the servers one at a time, each with these extra arguments. */
   static BenchCluster start(String... more) throws IOException {
     return startFrom(Build.current(), more);
   }

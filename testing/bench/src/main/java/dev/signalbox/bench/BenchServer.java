@@ -59,10 +59,7 @@ final class BenchServer implements AutoCloseable {
     return startFrom(Build.current(), dataDir, more);
   }
 
-  /**
-   * Waits until the server has finished its background JIT warm-up, which would otherwise compete
-   * for CPU with a benchmark that submits no runs.
-   */
+  /** Waits for the server's JIT warm-up, which would compete with a benchmark for the CPU. */
   BenchServer afterWarmUp() throws IOException, InterruptedException {
     long beganNs = System.nanoTime();
     Thread.sleep(2_000);
@@ -162,12 +159,7 @@ final class BenchServer implements AutoCloseable {
     return SignalboxGrpc.newFutureStub(channel);
   }
 
-  /**
-   * Fetches a run's output page by page.
-   *
-   * @param submitted the token to begin with
-   * @return the first page that matches {@code enough}, or the run's last page
-   */
+  /** Fetches a run's output until a page matches {@code enough} or is the last, and returns it. */
   FetchResponse fetchUntil(String submitted, Predicate<FetchResponse> enough) {
     FetchRequest.Builder request =
         FetchRequest.newBuilder().setWait(Duration.newBuilder().setSeconds(30));

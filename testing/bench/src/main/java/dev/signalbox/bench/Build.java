@@ -22,10 +22,7 @@ record Build(Path checkout, Map<String, String> options) {
     return new Build(BenchServer.root(), Map.of());
   }
 
-  /**
-   * The last release, or what {@code SIGNALBOX_BENCH_RELEASE} names: a version, a commit or a built
-   * checkout. It is built if necessary.
-   */
+  /** Builds the last release, or the version, commit or checkout in SIGNALBOX_BENCH_RELEASE. */
   static Build release() throws IOException, InterruptedException {
     String name = System.getenv().getOrDefault("SIGNALBOX_BENCH_RELEASE", "");
     if (name.isEmpty() || !Files.isDirectory(Path.of(name))) {

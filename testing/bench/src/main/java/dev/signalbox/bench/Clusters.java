@@ -9,18 +9,12 @@ final class Clusters {
   private static final int KILLS = Integer.getInteger("signalbox.kills", 20);
   private static final int STARTS = 5;
 
-  /**
-   * The number of queued runs. It is one batch of submissions below the server's limit of a million
-   * unfinished runs, to leave room for the run that blocks the queue.
-   */
+  /** Just below the limit of a million live runs, leaving room for one that blocks the queue. */
   private static final int LIVE_RUNS = 999_500;
 
   private Clusters() {}
 
-  /**
-   * Measures the time from a kill -9 of the leader to the next acknowledged submission, and the
-   * restart time after all servers are killed.
-   */
+  /** Times the first submission after the leader is killed, and a restart of all servers. */
   static List<Figure> failover() throws Exception {
     try (BenchCluster cluster = BenchCluster.start("--queues.parked.concurrency", "1")) {
       double[] ms = new double[KILLS];

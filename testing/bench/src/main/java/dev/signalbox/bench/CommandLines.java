@@ -8,11 +8,7 @@ import java.util.Optional;
 final class CommandLines {
   private static final Rounds ROUNDS = Main.SHORT ? new Rounds(0, 1) : new Rounds(2, 21);
 
-  /**
-   * A CLI command to time.
-   *
-   * @param ratioMax the target, as a multiple of Nomad's time
-   */
+  /** A CLI command to time, with its target as a multiple of Nomad's time. */
   private record Line(String name, double ratioMax, List<String> arguments) {}
 
   private CommandLines() {}

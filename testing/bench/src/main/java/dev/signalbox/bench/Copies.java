@@ -10,10 +10,7 @@ final class Copies {
     return measure("time");
   }
 
-  /**
-   * Measures the memory use of table copies. Sets a low {@code sql.memory}, because DuckDB caches
-   * the tables that it reads and writes up to that limit.
-   */
+  /** Measures copies with a low {@code sql.memory}, because DuckDB's cache grows to that limit. */
   static List<Figure> memory() throws Exception {
     return measure("memory", "--sql.memory", "64MiB");
   }

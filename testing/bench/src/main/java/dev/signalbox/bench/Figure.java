@@ -5,11 +5,8 @@ import java.util.Locale;
 /**
  * One benchmark result.
  *
- * @param value the measured value
  * @param limit the baseline: the best possible on this machine, measured in the same run; 0 if none
  * @param limitIs a description of the baseline
- * @param aim the target, as text
- * @param met whether the target was met
  */
 record Figure(
     String name, double value, String unit, double limit, String limitIs, String aim, boolean met) {

@@ -8,10 +8,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * Benchmarks a new three-server cluster over REST, before and after its warm-up, with Nomad as the
- * baseline.
- */
+/** Compares a new three-server cluster with Nomad over REST, before and after its warm-up. */
 final class FreshServers {
   private static final int SERVERS = Integer.getInteger("signalbox.freshServers", 3);
   private static final Duration IDLE = Duration.ofSeconds(10);
@@ -58,10 +55,7 @@ final class FreshServers {
     return figures;
   }
 
-  /**
-   * Starts a cluster and measures it. If {@code warm}, the cluster first idles for 30 s and
-   * executes one unmeasured batch of runs.
-   */
+  /** Measures a new cluster; if {@code warm}, after 30 idle seconds and one batch of runs. */
   private static Map<Metric, Double> measure(
       Scheduler.Launcher launcher, boolean warm, StartSignals signals) throws Exception {
     Map<Metric, Double> values = new EnumMap<>(Metric.class);

@@ -22,10 +22,7 @@ final class HttpConnection implements Closeable {
   private final Socket socket;
   private final InputStream in;
 
-  /**
-   * @param address {@code host:port}
-   * @param token empty for none
-   */
+  /** A server's {@code host:port}. An empty token means no authentication. */
   record Endpoint(String address, SocketFactory sockets, String token) {}
 
   HttpConnection(Endpoint endpoint) throws IOException {

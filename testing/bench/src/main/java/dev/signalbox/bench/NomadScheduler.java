@@ -127,10 +127,7 @@ final class NomadScheduler implements Scheduler {
     return submissions.get(index % submissions.size());
   }
 
-  /**
-   * Returns only the Nomad agents. Nomad's per-task helper processes are left out, because each
-   * exits when its task ends.
-   */
+  /** Only the Nomad agents, because their helper processes exit with each task. */
   @Override
   public List<ProcessHandle> processes() {
     return agents.stream().map(Process::toHandle).toList();

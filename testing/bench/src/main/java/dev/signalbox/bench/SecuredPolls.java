@@ -24,10 +24,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.Supplier;
 
-/**
- * Measures the overhead of TLS and token checks on status polls. Alternates between an unsecured
- * and a secured server, so that machine noise affects both.
- */
+/** Measures the cost of TLS and token checks for status polls, in alternating rounds. */
 final class SecuredPolls {
   private static final int CALLERS = 64;
   private static final int WARM_UP_ROUNDS = 4;

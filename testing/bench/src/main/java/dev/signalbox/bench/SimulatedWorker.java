@@ -48,10 +48,7 @@ final class SimulatedWorker implements WorkerPort {
   private final Counts counts;
   private final Set<AttemptKey> running = ConcurrentHashMap.newKeySet();
 
-  /**
-   * The fencing tokens (unique ids) of the {@code true} attempts received so far, to recognize
-   * those that the server sends again after a reconnect.
-   */
+  /** The ids of the attempts received so far. The server resends attempts after a reconnect. */
   private final Set<Long> seen = ConcurrentHashMap.newKeySet();
 
   private volatile @Nullable ServerSession session;

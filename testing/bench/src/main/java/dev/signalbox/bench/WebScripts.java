@@ -11,10 +11,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/**
- * The bytes that a server sends for the first page's scripts and for the other libraries, to a
- * client that accepts gzip.
- */
+/** The gzipped size of the first page's scripts, and of the other libraries. */
 final class WebScripts {
   private static final int KB_MAX = 100;
   private static final String RESOURCES = "web/";

@@ -33,10 +33,7 @@ record Fork(TestModule module, BatchQueue queue, Options options, boolean strict
     return options.suites().stream().anyMatch(Suite::hasLongTimeouts) ? 65 : 15;
   }
 
-  /**
-   * Returns the test JVM's TieredStopAtLevel. Only the simulations and log replays in the sim and
-   * core modules run long enough to benefit from the C2 compiler (4); all others use C1 (1).
-   */
+  /** The JVM's TieredStopAtLevel. Only simulations and log replays run long enough for C2. */
   private int compilerTier() {
     boolean computes = List.of("sim", "core").contains(module.name());
     return computes && !options.suites().equals(Set.of(Suite.DEFAULT)) ? 4 : 1;

@@ -111,10 +111,7 @@ record Options(
         && !(fast && test.tags().contains("slow"));
   }
 
-  /**
-   * Returns the suites that this run omits and {@code --all} would add, for the summary. Empty
-   * unless the whole default suite is selected.
-   */
+  /** The suites that {@code --all} would add; empty unless the whole default suite is selected. */
   List<Suite> leftToAll() {
     return Stream.of(Suite.values())
         .filter(

@@ -59,11 +59,7 @@ public final class ScriptedJobs {
     return firstIds + "%04d".formatted(next.incrementAndGet());
   }
 
-  /**
-   * Sets the state that Armada's query API returns for a job.
-   *
-   * @return false if the job was cancelled, which is final
-   */
+  /** Sets the state that Armada's query API returns. Returns false if the job was cancelled. */
   public boolean set(String queue, String set, String job, JobState state) {
     JobDetails details =
         JobDetails.newBuilder()
