@@ -11,9 +11,12 @@ import javax.tools.ToolProvider;
 
 /** A deliberate bug that chaos tests must detect, compiled into a temporary copy of the build. */
 enum PlantedBug {
-  /** Tasks outlive their lease, so attempts overlap. */
+  /**
+   * Tasks outlive their lease, so attempts overlap. That takes the death of a follower on which a
+   * long task has just started. The supervisor's stall arranges it, and a random kill seldom does.
+   */
   IGNORE_LEASES(
-      Kind.KILL,
+      Kind.STALLED_SUPERVISOR,
       "keeper",
       "worker/src/main/java/dev/signalbox/worker/supervisor/Lease.java",
       "loseAll.run();",
