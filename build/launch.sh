@@ -114,7 +114,7 @@ launch() { # PROGRAM ARGS...
       ;;
     keeper)
       class=dev.signalbox.worker.keeper.Keeper more=${SIGNALBOX_KEEPER_OPTS-}
-      flags+=(-Xms8m -Xmx48m -Xss512k -XX:+ExitOnOutOfMemoryError)
+      flags+=(-XX:TieredStopAtLevel=1 -Xms8m -Xmx48m -Xss512k -XX:+ExitOnOutOfMemoryError)
       ;;
     sql-program)
       class=dev.signalbox.sql.child.SqlProgram more=${SIGNALBOX_SQL_OPTS-}
