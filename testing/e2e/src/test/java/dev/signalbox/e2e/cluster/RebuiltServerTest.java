@@ -243,7 +243,10 @@ class RebuiltServerTest {
         .map(Path::getParent)
         // Keep only completed snapshots, because a restart deletes an unfinished one.
         .filter(directory -> directory.getFileName().toString().startsWith("snapshot."))
-        .sorted()
+        // By name, snapshot.1_67 would come after snapshot.1_126.
+        .sorted(
+            Comparator.comparingLong(
+                directory -> Long.parseLong(directory.toString().replaceFirst(".*_", ""))))
         .toList();
   }
 
