@@ -47,6 +47,8 @@ nav:
       - Write jobs:
           - guides/jobs.md
           - guides/graphs.md
+          - guides/groups.md
+          - guides/scripts.md
           - guides/parameters.md
           - guides/task-outputs.md
           - guides/expressions.md
@@ -137,6 +139,7 @@ nav:
   - Reference:
       - Jobs:
           - reference/job-file.md
+          - reference/job-versions.md
           - reference/test-file.md
           - reference/values.md
           - reference/job-rules.md

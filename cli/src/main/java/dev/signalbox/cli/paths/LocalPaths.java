@@ -62,6 +62,11 @@ public final class LocalPaths {
     runsHere = onThisMachine;
   }
 
+  /** Marks the job as running on this machine, but in directories of its own. */
+  public void setRunsHere() {
+    runsHere = true;
+  }
+
   /** The existing files below the directory that a SQL program reads. */
   public static List<String> readBy(TaskSpec task, Path directory) {
     List<String> files = new ArrayList<>();
@@ -94,15 +99,16 @@ public final class LocalPaths {
 
   /** Warns of files that the job may not find, guessed from its text. The list is capped. */
   public List<String> warnings(JobSpec job) {
+    List<TaskSpec> tasks = job.allTasks();
     Map<String, TaskSpec> writers = new HashMap<>();
-    List<FileUse> uses = job.tasks().stream().map(FileUse::of).toList();
-    artifacts = job.tasks().stream().flatMap(LocalPaths::artifacts).distinct().toList();
+    List<FileUse> uses = tasks.stream().map(FileUse::of).toList();
+    artifacts = tasks.stream().flatMap(LocalPaths::artifacts).distinct().toList();
     for (int i = 0; i < uses.size(); i++) {
-      TaskSpec task = job.tasks().get(i);
+      TaskSpec task = tasks.get(i);
       uses.get(i).writes().forEach(path -> writers.putIfAbsent(path, task));
     }
     for (int i = 0; i < uses.size(); i++) {
-      TaskSpec task = job.tasks().get(i);
+      TaskSpec task = tasks.get(i);
       checkSettings(task, uses.get(i));
       boolean seesImage = !task.container().isNone() && task.files().workspace().isEmpty();
       for (String path : seesImage ? Set.<String>of() : uses.get(i).reads()) {
@@ -114,7 +120,7 @@ public final class LocalPaths {
     job.params().values().stream()
         .flatMap(value -> FileUse.words(value).stream())
         .filter(path -> !isAsset(path))
-        .forEach(path -> check(job.tasks().getFirst(), path, Optional.empty()));
+        .forEach(path -> check(tasks.getFirst(), path, Optional.empty()));
     List<String> first = new ArrayList<>(warnings.values().stream().limit(WARNINGS_MAX).toList());
     if (warnings.size() > WARNINGS_MAX) {
       first.add("and " + (warnings.size() - WARNINGS_MAX) + " more paths");
@@ -217,7 +223,12 @@ public final class LocalPaths {
       warn(task, path, "is not sent with the job; check \"paths\", \"exclude\" and .gitignore");
     } else if (!isAsset(name)) {
       String advice = hasJobFile ? "assets: [" + name + "]" : "--asset " + name;
-      warn(task, path, "is on this machine only; send it with " + advice);
+      warn(
+          task,
+          path,
+          (runsHere ? "is not in the task's own directory" : "is on this machine only")
+              + "; send it with "
+              + advice);
     } else if (task.files().workspace().isEmpty()) {
       warn(
           task,

@@ -41,7 +41,9 @@ public final class Coverage {
     JobSpec spec = jobs.get(job);
     if (dot > 0 && spec != null) {
       int parent = spec.indexOf(task.substring(0, dot));
-      if (parent >= 0 && spec.tasks().get(parent).action() instanceof Action.NestedJob within) {
+      if (parent >= 0
+          && spec.tasks().get(parent).action() instanceof Action.NestedJob within
+          && !spec.tasks().get(parent).callsInlineJob()) {
         add(within.name(), task.substring(dot + 1), state);
       }
     }

@@ -15,7 +15,7 @@ import java.util.Map;
 public interface JobTestServer extends AutoCloseable {
   /** The pools that a test must create for the job. */
   static List<String> pools(JobSpec job) {
-    return job.tasks().stream()
+    return job.allTasks().stream()
         .map(task -> task.get(TaskOption.POOL))
         .filter(pool -> !pool.isNone())
         .map(PoolUse::name)

@@ -1,5 +1,6 @@
 package dev.signalbox.cli.pipeline;
 
+import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskGroups;
 import dev.signalbox.core.job.TaskSpec;
@@ -31,6 +32,9 @@ public record ObservedRun(
       String name = run.taskSpec(task).name();
       tasks.put(name, run.task(task).state().name());
       run.task(task).last().ifPresent(attempt -> values.put(name, attempt.values().texts()));
+      if (run.taskSpec(task).action() instanceof Action.NestedJob job && job.begun()) {
+        values.put(name, run.outputs(task).texts());
+      }
     }
     return new ObservedRun(run.state().name(), tasks, order, values, () -> RunAssets.of(run))
         .withLoops(run.spec());

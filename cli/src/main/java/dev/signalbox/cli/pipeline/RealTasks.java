@@ -85,7 +85,7 @@ final class RealTasks {
           .flatMap(each -> stubs(each, !nested && each.equals(name)))
           .forEach(matched::add);
       if (task.action() instanceof Action.JobCall call) {
-        JobSpec other = jobs.get(call.name());
+        JobSpec other = task.inlineJob().orElse(jobs.get(call.name()));
         if (other != null && call.isSeparate()) {
           visitStarted(name, other, !stubs.isEmpty());
         } else if (other != null && depth < Action.NestedJob.DEPTH_MAX) {
@@ -114,7 +114,7 @@ final class RealTasks {
               .formatted(task, job.name()));
     }
     if (started.add(job.name())) {
-      job.tasks().stream().flatMap(Datasource::all).forEach(datasources::add);
+      job.allTasks().stream().flatMap(Datasource::all).forEach(datasources::add);
       job.nestedJobs().stream()
           .flatMap(name -> Stream.ofNullable(jobs.get(name)))
           .forEach(other -> visitStarted(task, other, false));

@@ -165,7 +165,7 @@ final class TestCluster {
   static List<String> labels(List<JobDefinition> jobs) {
     Stream<String> asked =
         jobs.stream()
-            .flatMap(job -> job.spec().tasks().stream())
+            .flatMap(job -> job.spec().allTasks().stream())
             .flatMap(task -> Stream.of(Labels.asked(task).split(",", -1)))
             .filter(label -> !label.isEmpty());
     return Stream.concat(Stream.of(Labels.SERVER, Engines.DOCKER), asked).distinct().toList();
@@ -175,7 +175,7 @@ final class TestCluster {
   static Resources resources(List<JobDefinition> jobs) {
     Map<String, Long> amounts = new TreeMap<>();
     jobs.stream()
-        .flatMap(job -> job.spec().tasks().stream())
+        .flatMap(job -> job.spec().allTasks().stream())
         .flatMap(task -> task.get(TaskOption.RESOURCES).amounts().keySet().stream())
         .forEach(name -> amounts.put(name, Long.MAX_VALUE / 2));
     return Resources.of(amounts);

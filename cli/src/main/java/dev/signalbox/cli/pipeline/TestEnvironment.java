@@ -50,7 +50,7 @@ public record TestEnvironment(
     }
     for (JobSpec job : jobs) {
       String namespace = FullName.namespace(job.name());
-      job.tasks().stream()
+      job.allTasks().stream()
           .flatMap(Datasource::all)
           .flatMap(source -> name(source, variables).stream())
           .forEach(name -> sources.put(FullName.in(namespace, name), UNUSED));

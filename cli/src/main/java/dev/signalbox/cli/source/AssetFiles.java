@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +41,9 @@ import org.jspecify.annotations.Nullable;
 public final class AssetFiles implements AssetSource {
   /** Smaller files stay out of the archive, so that editing a script uploads no data again. */
   private static final int SMALL_BYTES_MAX = 64 * 1024;
+
+  /** The limit for a SQL file whose references the parser reads. */
+  private static final int READABLE_BYTES_MAX = 256 * 1024;
 
   /** Bounds the directory walk, because symbolic links can make a small tree look endless. */
   private static final int ENTRIES_MAX = 10 * Blob.FILES_MAX;
@@ -64,6 +68,8 @@ public final class AssetFiles implements AssetSource {
   /** The ignore rules if the job uses {@code assets: {root, paths, exclude}}; otherwise null. */
   private @Nullable GitIgnore projectRules;
 
+  private final Set<String> readable = new TreeSet<>();
+  private boolean isolated;
   private boolean archivesAll;
   private int entries;
 
@@ -79,7 +85,9 @@ public final class AssetFiles implements AssetSource {
 
   /** A cheap check, to avoid parsing thousands of job files that name no other files. */
   static boolean mayBeNamedIn(String document) {
-    return document.contains("assets") || document.contains("calendar");
+    return document.contains("assets")
+        || document.contains("calendar")
+        || document.contains("file");
   }
 
   /** The files that these jobs have as assets, and that are therefore not jobs themselves. */
@@ -114,6 +122,20 @@ public final class AssetFiles implements AssetSource {
     directory = root.toRealPath();
     archivesAll = project.archive();
     projectRules = tree.ignoreRules(directory, jobDirectory, project.exclude());
+  }
+
+  @Override
+  public void isolate() {
+    isolated = true;
+  }
+
+  boolean isIsolated() {
+    return isolated;
+  }
+
+  @Override
+  public void preferReadable(String path) {
+    readable.add(path);
   }
 
   boolean isProject() {
@@ -256,7 +278,11 @@ public final class AssetFiles implements AssetSource {
     boolean allFit = sizes.size() <= Assets.COUNT_MAX && total <= Assets.BYTES_MAX;
     long room = Assets.BYTES_MAX - small.values().stream().mapToLong(each -> each.length).sum();
     Map<String, byte[]> more = new TreeMap<>();
-    for (Map.Entry<String, Long> file : sizes.entrySet()) {
+    var readableFirst =
+        sizes.entrySet().stream()
+            .sorted(Comparator.comparing(file -> !readable.contains(file.getKey())))
+            .toList();
+    for (Map.Entry<String, Long> file : readableFirst) {
       long size = file.getValue();
       if (small.containsKey(file.getKey())) {
         continue;
@@ -265,7 +291,9 @@ public final class AssetFiles implements AssetSource {
       // Assets selected with {root, paths, exclude} are not templates. Put their .j2 files in the
       // archive, because embedded ones would be rendered.
       boolean verbatim = file.getKey().endsWith(Assets.TEMPLATE);
-      if (!archivesAll && !verbatim && (allFit || (fits && size <= SMALL_BYTES_MAX))) {
+      boolean parsed = readable.contains(file.getKey()) && fits && size <= READABLE_BYTES_MAX;
+      if (!verbatim
+          && (parsed || (!archivesAll && (allFit || (fits && size <= SMALL_BYTES_MAX))))) {
         more.put(file.getKey(), bytes(directory.resolve(file.getKey())));
         room -= size;
       } else {

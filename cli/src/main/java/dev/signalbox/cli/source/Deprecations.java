@@ -11,7 +11,7 @@ public final class Deprecations {
   private Deprecations() {}
 
   public static void check(Consumer<String> notices, String file, Good job) {
-    if (job.spec().tasks().stream()
+    if (job.spec().allTasks().stream()
         .anyMatch(
             task ->
                 task.action() instanceof Action.Database database && database.sql().parallel())) {

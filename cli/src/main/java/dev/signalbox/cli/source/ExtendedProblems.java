@@ -57,7 +57,7 @@ public final class ExtendedProblems {
       return job;
     }
     List<Problem> problems = new ArrayList<>();
-    for (TaskSpec task : good.spec().tasks()) {
+    for (TaskSpec task : good.spec().allTasks()) {
       if (task.action() instanceof Action.Database database) {
         Optional<Dialect> known =
             database.sql().datasource().equals(Datasource.DEFAULT)

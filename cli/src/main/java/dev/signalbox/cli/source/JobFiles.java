@@ -176,7 +176,9 @@ public final class JobFiles {
     Path directory = Path.of(file.directory());
     AssetFiles assets = file.assets();
     var defaults = new JobFile.Defaults(name, upload.destination().directory(directory), assets);
-    if (upload.hasOtherMachines() || AssetFiles.mayBeNamedIn(file.exactText())) {
+    boolean mayBeIsolated =
+        file.exactText().contains("version") || file.exactText().contains("shared-directory");
+    if (upload.hasOtherMachines() || mayBeIsolated || AssetFiles.mayBeNamedIn(file.exactText())) {
       if (JobFile.parse(file.bytes(), defaults) instanceof Good good) {
         upload.warn(good.spec(), assets, file.shownName());
       } else if (AssetFiles.mayBeNamedIn(file.exactText())) {

@@ -51,7 +51,7 @@ final class JobUpload {
 
   JobDocument document(String text, String name, Path directory, AssetFiles assets) {
     JobDocument.Builder document = JobDocument.newBuilder().setText(text).setName(name);
-    if (!assets.isProject()) {
+    if (!assets.isIsolated()) {
       document.setDirectory(destination.directory(directory)).setWorker(destination.worker());
     }
     return assets.addTo(document, uploader).build();
@@ -72,12 +72,14 @@ final class JobUpload {
   void warn(JobSpec job, AssetFiles assets, String file) {
     Path directory = assets.root();
     String prefix = "warning: " + (file.isEmpty() ? "" : file + ": ");
-    if (!destination.seesFiles() || assets.isProject()) {
+    if (!destination.seesFiles() || assets.isIsolated()) {
       Optional<Path> home =
           Optional.of(context.variable("HOME", "")).filter(text -> !text.isEmpty()).map(Path::of);
       LocalPaths paths = new LocalPaths(directory, home, assets.names(), !file.isEmpty());
       if (assets.isProject()) {
         paths.setProject(!hasOtherMachines());
+      } else if (!hasOtherMachines()) {
+        paths.setRunsHere();
       }
       paths.warnings(job).forEach(warning -> session.link().notice(prefix + warning));
     } else if (!destination.worker().isEmpty() && !file.isEmpty()) {
@@ -90,7 +92,8 @@ final class JobUpload {
 
   private String ofOneMachine(JobSpec job, Path directory) {
     boolean fails =
-        !destination.hasDefaultDatabase() && job.tasks().stream().anyMatch(Datasource::usesDefault);
+        !destination.hasDefaultDatabase()
+            && job.allTasks().stream().anyMatch(Datasource::usesDefault);
     return "tasks without runs-on use %s, so they run only on this machine (%s).%s To run them anywhere, specify the server's network address with --server"
         .formatted(
             directory,

@@ -1,6 +1,8 @@
 package dev.signalbox.core.dataset;
 
 import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.DatasetUse;
+import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.Repeat;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
@@ -47,6 +49,9 @@ final class RunOutputs {
   Stream<String> known(int task) {
     TaskSpec spec = run.taskSpec(task);
     Stream<String> own = TaskDatasets.produces(run, task);
+    if (spec.callsInlineJob()) {
+      return Stream.concat(own, spec.inlineJob().stream().flatMap(job -> outputsOf(job, task)));
+    }
     if (spec.action() instanceof Action.JobCall call && !spec.standsForOthers()) {
       return Stream.concat(own, state.lineage().declaredOutputsOf(call.name()).stream());
     }
@@ -66,6 +71,15 @@ final class RunOutputs {
             name ->
                 IntStream.range(0, run.tasks().size())
                     .anyMatch(other -> TaskDatasets.produces(run, other).anyMatch(name::equals)));
+  }
+
+  private Stream<String> outputsOf(JobSpec inline, int caller) {
+    return Stream.concat(
+        inline.allTasks().stream()
+            .flatMap(task -> DatasetUse.of(task).produces().stream())
+            .map(name -> TaskDatasets.fullName(run, caller, name)),
+        inline.nestedJobs().stream()
+            .flatMap(job -> state.lineage().declaredOutputsOf(job).stream()));
   }
 
   static boolean repeats(TaskSpec task) {

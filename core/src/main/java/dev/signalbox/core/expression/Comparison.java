@@ -112,7 +112,7 @@ record Comparison(TypedValue left, TypedValue right) {
   }
 
   private boolean hasNull() {
-    return left.isNull() || right.isNull();
+    return left.isNull() || right.isNull() || either(ValueType.NULL);
   }
 
   private boolean hasStructure() {

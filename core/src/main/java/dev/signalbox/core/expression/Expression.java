@@ -24,7 +24,10 @@ public record Expression(String path, @Nullable String fallback, List<Filter> fi
 
   /** Matches references to the run's metadata. */
   public static final String OF_RUN =
-      "run\\.(?:id|kind|trigger|date|time|latest|updates_omitted|updates)";
+      "run\\.(?:id|kind|trigger|date|time|latest|updates_omitted|updates|job|url|errors|failed)";
+
+  private static final List<String> OF_REPORT =
+      List.of("run.job", "run.url", "run.errors", "run.failed");
 
   private static final Pattern HEAD =
       Pattern.compile(
@@ -67,7 +70,8 @@ public record Expression(String path, @Nullable String fallback, List<Filter> fi
                   // "self" needs a default, because the first attempt has no earlier outputs to
                   // read.
                   case "self" -> found.fallback != null;
-                  default -> true;
+                  default ->
+                      !found.needsStrictReferences() || task.get(TaskOption.STRICT_REFERENCES);
                 });
   }
 
@@ -81,6 +85,11 @@ public record Expression(String path, @Nullable String fallback, List<Filter> fi
   /** The first part of the path, such as {@code params}. */
   public String root() {
     return upToDot(0);
+  }
+
+  /** Whether this is literal text in a task without {@link TaskOption#STRICT_REFERENCES}. */
+  public boolean needsStrictReferences() {
+    return OF_REPORT.contains(path);
   }
 
   public boolean isPlain() {

@@ -6,7 +6,7 @@ public final class ExpressionException extends Exception {
 
   private final String explanation;
 
-  ExpressionException(String message) {
+  public ExpressionException(String message) {
     this(message, message);
   }
 

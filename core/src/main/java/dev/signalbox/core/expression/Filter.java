@@ -76,6 +76,9 @@ public record Filter(String name, String argument) {
   }
 
   private List<String> items(TypedValue value) throws ExpressionException {
+    if (value.type() == ValueType.NULL) {
+      return List.of();
+    }
     return JsonArray.items(value.json()).orElseThrow(() -> unfit(value, "a JSON array"));
   }
 

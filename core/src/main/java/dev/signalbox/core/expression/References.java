@@ -72,6 +72,9 @@ public final class References {
     }
     all.addAll(Condition.references(task.when().condition(), true));
     all.addAll(Condition.references(task.get(TaskOption.REPEAT).until(), true));
+    task.get(TaskOption.SQL_REFERENCES)
+        .keySet()
+        .forEach(text -> Expression.parse(text).ifPresent(all::add));
     return all;
   }
 
@@ -86,6 +89,7 @@ public final class References {
         ? Stream.of(database.sql().setup(), database.sql().text())
             .flatMap(text -> IN_SQL.matcher(text).results())
             .flatMap(found -> Expression.parse(found.group(1)).stream())
+            .filter(found -> !found.needsStrictReferences())
             .toList()
         : List.of();
   }

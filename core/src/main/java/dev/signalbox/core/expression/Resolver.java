@@ -77,6 +77,18 @@ public final class Resolver {
     return scope.values();
   }
 
+  /** Returns a resolver in whose values each {@code target} is replaced. */
+  public Resolver replacing(String target, String replacement) {
+    Values changed =
+        Values.of(
+            TreeMaps.mapValues(values().encoded(), text -> text.replace(target, replacement)));
+    return new Resolver(
+        new Scope(changed, scope.declared(), scope.zone(), scope.rules()),
+        grammar,
+        expressions,
+        sources);
+  }
+
   Scope scope() {
     return scope;
   }
@@ -131,6 +143,11 @@ public final class Resolver {
   }
 
   public TypedValue evaluate(Expression expression) throws ExpressionException {
+    return evaluate(expression, false);
+  }
+
+  /** With {@code nullable}, a field that is null is a value, instead of an error. */
+  public TypedValue evaluate(Expression expression, boolean nullable) throws ExpressionException {
     String name = expression.name(sources);
     String key = ValueNames.key(name);
     String path = expression.path();
@@ -142,7 +159,8 @@ public final class Resolver {
     List<String> fields =
         Stream.of(path.substring(name.length()).split("\\.", -1)).skip(1).toList();
     for (String field : fields) {
-      found = found.flatMap(value -> value.field(field)).filter(value -> !value.isNull());
+      found =
+          found.flatMap(value -> value.field(field)).filter(value -> nullable || !value.isNull());
     }
     if (found.isEmpty() && fallback == null) {
       throw new ExpressionException(

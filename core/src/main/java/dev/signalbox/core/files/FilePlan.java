@@ -12,6 +12,7 @@ import dev.signalbox.core.run.Run;
 import dev.signalbox.core.validation.Engines;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Tells a worker which files to fetch before a task and to collect after it. Artifacts are the
@@ -49,10 +50,17 @@ public record FilePlan(
     List<Artifact> inputs = Artifacts.wantedBy(run, spec, all);
     boolean inPlace =
         !inputs.isEmpty() && inputs.stream().allMatch(each -> isInPlace(run, task, each));
+    // A persistent directory still has the files of earlier repetitions.
+    List<Artifact> own =
+        Artifacts.accumulated(run, task)
+            .filter(_ -> spec.workdir().isEmpty() || Engines.isInContainer(spec))
+            .map(archive -> new Artifact(spec.name(), all.size() + 1, archive))
+            .stream()
+            .toList();
     return new FilePlan(
-        inputs,
+        Stream.concat(inputs.stream(), own.stream()).toList(),
         inPlace,
-        all.stream().map(Artifact::task).toList(),
+        Stream.concat(all.stream(), own.stream()).map(Artifact::task).toList(),
         Artifacts.outputNames(run, task),
         SharedDirectory.of(run, task, inPlace ? inputs : List.of(), jobs, listsAssets)
             .withReused(ReusedFiles.of(run, task, inputs)));

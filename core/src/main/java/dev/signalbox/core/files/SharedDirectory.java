@@ -145,12 +145,15 @@ public record SharedDirectory(
     if (spec.workdir().isEmpty() || run.assets(task).isNone() || Engines.isInContainer(spec)) {
       return Optional.empty();
     }
-    int parent = run.spec().indexOf(spec.parent());
     Action.NestedJob job =
-        parent >= 0 && run.taskSpec(parent).action() instanceof Action.NestedJob nested
-            ? nested
-            : new Action.NestedJob(
-                run.spec().name(), Values.NONE, run.submission().origin().version(), Assets.NONE);
+        run.registeredJobOf(task)
+            .orElseGet(
+                () ->
+                    new Action.NestedJob(
+                        run.spec().name(),
+                        Values.NONE,
+                        run.submission().origin().version(),
+                        Assets.NONE));
     return jobs.get(job.name())
         .filter(_ -> job.begun())
         .map(registered -> registered.version(job.version()).orElse(registered.latest()))

@@ -2,6 +2,7 @@ package dev.signalbox.core.job;
 
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -73,7 +74,49 @@ public record JobSpec(
 
   /** Returns a copy with the option set on every task. */
   public <T> JobSpec with(TaskOption<T> option, T value) {
-    return withTasks(tasks.stream().map(task -> task.with(option, value)).toList());
+    return mapTasks(task -> task.with(option, value));
+  }
+
+  /** The job's tasks and those of its inline jobs. Checks of permissions must cover all of them. */
+  public List<TaskSpec> allTasks() {
+    return hasInlineJobs() ? withInlineJobs().flatMap(job -> job.tasks.stream()).toList() : tasks;
+  }
+
+  /** This job, followed by its inline jobs at any depth. */
+  public Stream<JobSpec> withInlineJobs() {
+    return Stream.concat(
+        Stream.of(this),
+        tasks.stream().flatMap(task -> task.inlineJob().stream()).flatMap(JobSpec::withInlineJobs));
+  }
+
+  private boolean hasInlineJobs() {
+    return tasks.stream().anyMatch(TaskSpec::callsInlineJob);
+  }
+
+  /** Changes each inline job, and then this one. */
+  public JobSpec mapJobs(UnaryOperator<JobSpec> change) {
+    if (!hasInlineJobs()) {
+      return change.apply(this);
+    }
+    UnaryOperator<TaskSpec> inside =
+        task ->
+            task.inlineJob()
+                .map(
+                    job ->
+                        task.withInlineJob(
+                            job.within(this).mapJobs(change).withAssets(Assets.NONE)))
+                .orElse(task);
+    return change.apply(withTasks(tasks.stream().map(inside).toList()));
+  }
+
+  /** Changes each of {@link #allTasks}. */
+  public JobSpec mapTasks(UnaryOperator<TaskSpec> change) {
+    return mapJobs(job -> job.withTasks(job.tasks.stream().map(change).toList()));
+  }
+
+  /** This inline job with the name, queue and assets that it shares with its caller. */
+  private JobSpec within(JobSpec caller) {
+    return as(caller.name, caller.queue, timeoutMs).withAssets(caller.assets);
   }
 
   public JobRules rules() {
@@ -93,8 +136,10 @@ public record JobSpec(
     return new JobSpec(name, params, queue, timeoutMs, tasks, parameters, assets, others);
   }
 
+  /** The registered jobs that this one calls. */
   public List<String> nestedJobs() {
-    return tasks.stream()
+    return allTasks().stream()
+        .filter(task -> !task.callsInlineJob())
         .flatMap(task -> task.action() instanceof Action.JobCall job ? Stream.of(job.name()) : null)
         .distinct()
         .toList();

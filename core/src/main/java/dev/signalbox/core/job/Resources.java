@@ -75,9 +75,14 @@ public record Resources(SortedMap<String, Long> amounts) implements Comparable<R
         switch (name) {
           case MEMORY -> ByteSizes.parse(text).orElse(-1);
           case CPUS ->
-              text.matches("[0-9]{1,9}(\\.[0-9]{1,20})?|\\.[0-9]{1,20}")
-                  ? new BigDecimal(text).movePointRight(3).setScale(0, RoundingMode.UP).longValue()
-                  : -1;
+              text.matches("[0-9]{1,12}m")
+                  ? Long.parseLong(text.replace("m", ""))
+                  : text.matches("[0-9]{1,9}(\\.[0-9]{1,20})?|\\.[0-9]{1,20}")
+                      ? new BigDecimal(text)
+                          .movePointRight(3)
+                          .setScale(0, RoundingMode.UP)
+                          .longValue()
+                      : -1;
           default -> text.matches("[0-9]{1,9}") ? Long.parseLong(text) : -1;
         };
     if (amount < 0) {

@@ -180,6 +180,38 @@ public final class TaskOption<T> implements Comparable<TaskOption<?>> {
   /** Whether the job or run predates level 5, and so defaults to the rules of release 0.4. */
   public static final TaskOption<Boolean> PREDATES_LEVEL_5 = flag(40, Feature.JOB_RULES);
 
+  /** Whether a shell script ends at its first failed command. */
+  public static final TaskOption<Boolean> STOP_ON_ERROR = flag(41, Feature.STOP_ON_ERROR);
+
+  /** Whether references in SQL are bound, and the run's job, URL and errors can be read. */
+  public static final TaskOption<Boolean> STRICT_REFERENCES = flag(42, Feature.STRICT_REFERENCES);
+
+  /** The expressions in the task's SQL, each with its parameter's declared type or empty text. */
+  public static final TaskOption<Map<String, String>> SQL_REFERENCES =
+      of(43, Feature.STRICT_REFERENCES, Map.of(), ByteReader::map, (all, out) -> out.map(all));
+
+  /** Whether SQL outputs keep their types, and a loop never splits text at commas. */
+  public static final TaskOption<Boolean> TYPED_VALUES = flag(44, Feature.EXACT_LISTS);
+
+  /** Whether each repetition receives the artifacts of the previous one, and passes them on. */
+  public static final TaskOption<Boolean> ACCUMULATES = flag(45, Feature.ACCUMULATED_ARTIFACTS);
+
+  /** Whether the task's nested job is inline: part of the calling job, whose name it has. */
+  static final TaskOption<Boolean> INLINE = flag(46, Feature.TASK_GROUPS);
+
+  /** The inline job, until its tasks have been added to the run. At most one element. */
+  public static final TaskOption<List<JobSpec>> INLINE_JOB =
+      of(
+          47,
+          Feature.TASK_GROUPS,
+          List.of(),
+          in -> List.of(SpecCodec.read(in)),
+          (job, out) -> SpecCodec.write(job.getFirst(), out));
+
+  /** Maps outputs of the task's job to the outputs of this task that supply them. */
+  public static final TaskOption<Map<String, String>> EXPORTS =
+      of(48, Feature.TASK_GROUPS, Map.of(), ByteReader::map, (names, out) -> out.map(names));
+
   private final TaggedFields.Field field;
   private final T fallback;
   private final Function<ByteReader, T> reader;

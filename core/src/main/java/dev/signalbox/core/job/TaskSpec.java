@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
@@ -246,6 +247,21 @@ public record TaskSpec(
   /** Whether this task is an unexpanded loop or a nested job. */
   public boolean expands() {
     return fanOut.isDue() || action instanceof Action.NestedJob;
+  }
+
+  /** Whether this task calls a job that is written in its own job, instead of a registered one. */
+  public boolean callsInlineJob() {
+    return get(TaskOption.INLINE);
+  }
+
+  /** The inline job that this task has yet to start. */
+  public Optional<JobSpec> inlineJob() {
+    List<JobSpec> job = get(TaskOption.INLINE_JOB);
+    return job.isEmpty() ? Optional.empty() : Optional.of(job.getFirst());
+  }
+
+  public TaskSpec withInlineJob(JobSpec job) {
+    return with(TaskOption.INLINE, true).with(TaskOption.INLINE_JOB, List.of(job));
   }
 
   /** Whether this task starts another job as a detached run. */

@@ -135,7 +135,12 @@ public enum Feature {
    */
   JOB_RULES(FeatureLevel.L6, "the job key \"rules\""),
   TASK_TYPES(FeatureLevel.L6, "the task types of extensions"),
-  PLANNED_PLACEMENT(FeatureLevel.L6, "task assignments by the leader");
+  PLANNED_PLACEMENT(FeatureLevel.L6, "task assignments by the leader"),
+  STOP_ON_ERROR(FeatureLevel.L6, "scripts that stop at a failed command"),
+  STRICT_REFERENCES(FeatureLevel.L6, "references in SQL, and to a run's job, URL and errors"),
+  EXACT_LISTS(FeatureLevel.L6, "typed SQL outputs and lists"),
+  ACCUMULATED_ARTIFACTS(FeatureLevel.L6, "the artifacts of all repetitions"),
+  TASK_GROUPS(FeatureLevel.L6, "inline jobs, and the outputs of a job");
 
   private final FeatureLevel since;
   private final String description;

@@ -212,7 +212,7 @@ public final class Quotas {
     count(
         liveBytes,
         namespaceOf(after),
-        StoredOutput.bytesOf(after.task(task)) - StoredOutput.bytesOf(before.task(task)));
+        StoredOutput.bytesOf(after, task) - StoredOutput.bytesOf(before, task));
   }
 
   public void runEnded(Run run, LimitRules limits) {

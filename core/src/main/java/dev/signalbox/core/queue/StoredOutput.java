@@ -4,9 +4,9 @@ import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.job.Blob;
 import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.run.Artifacts;
 import dev.signalbox.core.run.Attempt;
 import dev.signalbox.core.run.Run;
-import dev.signalbox.core.run.Task;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Map;
@@ -62,16 +62,18 @@ public final class StoredOutput {
   public static long bytesOf(Run run) {
     long bytes = 0;
     for (int task = 0; task < run.tasks().size(); task++) {
-      bytes += bytesOf(run.task(task));
+      bytes += bytesOf(run, task);
     }
     return bytes;
   }
 
-  static long bytesOf(Task task) {
+  static long bytesOf(Run run, int task) {
     long bytes = 0;
-    for (Attempt attempt : task.attempts()) {
-      Blob artifacts = attempt.artifacts();
-      bytes += attempt.outputBytes() + (artifacts == null ? 0 : artifacts.bytes());
+    for (Attempt attempt : run.task(task).attempts()) {
+      bytes += attempt.outputBytes();
+    }
+    for (Blob archive : Artifacts.stored(run, task)) {
+      bytes += archive.bytes();
     }
     return bytes;
   }

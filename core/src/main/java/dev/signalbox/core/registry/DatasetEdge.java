@@ -35,6 +35,14 @@ public record DatasetEdge(String job, String task, String dataset, Kind kind, bo
   public static List<DatasetEdge> of(JobSpec job) {
     List<DatasetEdge> edges = new ArrayList<>();
     for (TaskSpec task : job.tasks()) {
+      // The tasks of an inline job exist only in runs, so the calling task stands for them.
+      task.inlineJob().stream()
+          .flatMap(inline -> of(inline.as(job.name(), job.queue(), 0)).stream())
+          .map(
+              edge ->
+                  new DatasetEdge(edge.job, task.name(), edge.dataset, edge.kind, edge.declared))
+          .distinct()
+          .forEach(edges::add);
       edges.addAll(of(job.name(), task.name(), task.get(TaskOption.DATASETS), true));
       edges.addAll(of(job.name(), task.name(), task.get(TaskOption.TABLES), false));
       DatasetUse.awaitedBy(task)

@@ -110,6 +110,7 @@ final class Bases {
             .withContainer(task.container())
             .withFiles(task.files().withInherited(List.of()))
             .with(TaskOption.EXPRESSIONS, task.get(TaskOption.EXPRESSIONS))
+            .with(TaskOption.SQL_REFERENCES, task.get(TaskOption.SQL_REFERENCES))
             .with(TaskOption.DATASOURCE, task.get(TaskOption.DATASOURCE))
             .with(TaskOption.REPEAT, task.get(TaskOption.REPEAT))
             .with(TaskOption.STATE_KEY, task.get(TaskOption.STATE_KEY)));

@@ -227,6 +227,29 @@ public final class Artifacts {
     return references;
   }
 
+  /** What a task that accumulates artifacts has stored in its earlier repetitions. */
+  public static Optional<Blob> accumulated(Run run, int task) {
+    return run.taskSpec(task).get(TaskOption.ACCUMULATES)
+        ? run.task(task).successes().reversed().stream().findFirst().map(Attempt::artifacts)
+        : Optional.empty();
+  }
+
+  /** The archives of a task's attempts, without those that a later repetition includes. */
+  public static List<Blob> stored(Run run, int task) {
+    boolean accumulates = run.taskSpec(task).get(TaskOption.ACCUMULATES);
+    List<Blob> all = new ArrayList<>(0);
+    for (Attempt attempt : run.task(task).attempts()) {
+      Blob archive = attempt.artifacts();
+      if (archive != null) {
+        if (accumulates && attempt.state() == AttemptState.SUCCEEDED) {
+          all.clear();
+        }
+        all.add(archive);
+      }
+    }
+    return all;
+  }
+
   /** Visits every blob that the run refers to, possibly with duplicates. */
   public static void forEachBlob(Run run, Consumer<Blob> action) {
     Assets.forEach(run.spec(), assets -> assets.archive().ifPresent(action));
@@ -239,12 +262,7 @@ public final class Artifacts {
     }
     for (int task = 0; task < run.tasks().size(); task++) {
       run.taskSpec(task).files().inherited().forEach(each -> action.accept(each.archive()));
-      for (Attempt attempt : run.task(task).attempts()) {
-        Blob artifacts = attempt.artifacts();
-        if (artifacts != null) {
-          action.accept(artifacts);
-        }
-      }
+      stored(run, task).forEach(action);
     }
   }
 }

@@ -7,6 +7,7 @@ import dev.signalbox.core.expression.JobParameters;
 import dev.signalbox.core.expression.Resolver;
 import dev.signalbox.core.expression.ValueNames;
 import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.Assets;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.FanOut;
 import dev.signalbox.core.job.FileSpec;
@@ -29,6 +30,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -83,7 +85,7 @@ final class Expansion {
             index,
             items
                 ? forItems(one, context.resolver(run, index))
-                : ofJob(one, context.resolver(run, index)));
+                : ofJob(index, context.resolver(run, index)));
       } catch (ExpansionFailure e) {
         rejected.put(index, code(items).message(String.valueOf(e.getMessage())));
       }
@@ -153,6 +155,7 @@ final class Expansion {
     // The loop task becomes a placeholder. Only its item tasks keep the action and settings.
     return plain
         .withAction(context.rules().flow().loopOf(one.action()))
+        .with(TaskOption.INLINE_JOB, List.of())
         .withEnv(Map.of())
         .withWorkdir("")
         .withFiles(FileSpec.NONE.withInherited(one.files().inherited()))
@@ -191,7 +194,10 @@ final class Expansion {
     TypedValue value = list(task, inputs);
     List<String> items;
     try {
-      items = context.rules().values().items(value);
+      items =
+          task.get(TaskOption.TYPED_VALUES)
+              ? Items.exact(value)
+              : context.rules().values().items(value);
     } catch (Items.InvalidListException e) {
       throw new ExpansionFailure(fanOut.over() + " " + e.getMessage());
     }
@@ -214,19 +220,22 @@ final class Expansion {
     } catch (ExpressionException e) {
       throw new ExpansionFailure(e.explanation());
     }
+    if (task.get(TaskOption.TYPED_VALUES)) {
+      return Items.typed(value);
+    }
     return expressions ? value : context.rules().values().of(task).loopList(over, value);
   }
 
   /** Adds the nested job's tasks, and returns the replacement for the calling task. */
-  private TaskSpec ofJob(TaskSpec one, Resolver inputs) throws ExpansionFailure {
+  private TaskSpec ofJob(int index, Resolver inputs) throws ExpansionFailure {
+    TaskSpec one = run.taskSpec(index);
     if (!(one.action() instanceof Action.NestedJob call)) {
       throw new IllegalStateException(one.name() + " runs no job");
     }
     String missing = context.rules().texts().unknownJob(Quoting.quote(call.name()));
     JobLookup.Called registered =
-        context
-            .jobs()
-            .called(call.name())
+        inlineJob(index)
+            .or(() -> context.jobs().called(call.name()))
             .orElseThrow(() -> new ExpansionFailure(missing + "; apply it, or correct the name"));
     if (depth(one) >= Action.NestedJob.DEPTH_MAX) {
       throw new ExpansionFailure(
@@ -237,8 +246,12 @@ final class Expansion {
     long reserved = context.rules().flow().reservedBytes(registered.spec());
     reserve(reserved);
     Values params = params(registered, call, inputs);
+    if (one.callsInlineJob()) {
+      params = InlineArguments.typed(params, call, inputs);
+    }
     List<TaskSpec> expanded = new ArrayList<>(registered.spec().tasks().size());
-    long size = registered.spec().assets().bytes() + TaskSize.ofTexts(params.encoded().values());
+    Assets assets = one.callsInlineJob() ? Assets.NONE : registered.spec().assets();
+    long size = assets.bytes() + TaskSize.ofTexts(params.encoded().values());
     for (TaskSpec task : registered.spec().tasks()) {
       expanded.add(
           within(one, context.rules().recoveryOf(task).withJobTimeout(task, registered.spec())));
@@ -253,9 +266,21 @@ final class Expansion {
     reserve(size - reserved);
     return one.withAction(
             new Action.NestedJob(
-                call.name(), params, registered.version(), registered.spec().assets()))
+                one.callsInlineJob() ? registered.spec().name() : call.name(),
+                params,
+                registered.version(),
+                assets))
+        .with(TaskOption.INLINE_JOB, List.of())
         .withNeeds(expanded.stream().map(TaskSpec::name).toArray(String[]::new))
         .withWhen(new Trigger(TriggerRule.NONE_FAILED, ""));
+  }
+
+  /** An inline job has the name, and so the namespace, the assets and the window of its caller. */
+  private Optional<JobLookup.Called> inlineJob(int caller) {
+    return run.taskSpec(caller)
+        .inlineJob()
+        .map(job -> job.as(TaskDatasets.job(run, caller), job.queue(), job.timeoutMs()))
+        .map(job -> new JobLookup.Called(job.withAssets(run.assets(caller)), 1, true));
   }
 
   private int depth(TaskSpec task) {

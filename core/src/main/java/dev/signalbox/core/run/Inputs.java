@@ -59,6 +59,7 @@ public record Inputs(Run run, ValueRules rules) {
     // worker, which receives all these values from the server among the run's parameters.
     if (RunMetadata.isReadBy(reader) && !basic.has("run.id")) {
       all.putAll("run.", RunMetadata.values(run, rules));
+      RunReport.addTo(all, run, reader);
       reader.get(TaskOption.ITEM).forEach(item -> all.putText(ITEM, item));
       addOwnValues(task, all);
       reader.get(TaskOption.READS).forEach(source -> addSource(reader, source, all));
@@ -208,7 +209,29 @@ public record Inputs(Run run, ValueRules rules) {
       all.put(name.substring(name.lastIndexOf('.') + 1), earlier.find(name).orElseThrow());
     }
     spec.needs().forEach(need -> rules.addOutputs(all, "", outputs(run.spec().indexOf(need))));
-    return all.build();
+    return spec.action() instanceof Action.NestedJob ? withExports(spec, all.build()) : all.build();
+  }
+
+  /** Sets the declared outputs of a nested job. Only the named task can supply each of them. */
+  private Values withExports(TaskSpec caller, Values implicit) {
+    Values all = implicit;
+    for (String need : caller.needs()) {
+      int part = run.spec().indexOf(need);
+      TaskSpec spec = run.taskSpec(part);
+      if (spec.parent().equals(caller.name())) {
+        for (Map.Entry<String, String> export : spec.get(TaskOption.EXPORTS).entrySet()) {
+          Values others = all.filter(name -> !name.equals(export.getKey()));
+          Optional<TypedValue> value =
+              Upstream.isLoop(spec)
+                  ? array(
+                      run.spec().tasks().needs(part).stream().map(this::outputs).toList(),
+                      export.getValue())
+                  : outputs(part).find(export.getValue());
+          all = value.map(found -> others.with(export.getKey(), found)).orElse(others);
+        }
+      }
+    }
+    return all;
   }
 
   private String stateOf(int task) {
@@ -239,6 +262,9 @@ public record Inputs(Run run, ValueRules rules) {
    * an empty one becomes null, because SQL tasks output NULL as empty text.
    */
   private static String json(TypedValue value, boolean texts) {
+    if (value.type() == ValueType.NULL) {
+      return "null";
+    }
     if (value.type() != ValueType.UNKNOWN && value.type() != ValueType.BOOLEAN) {
       return value.json();
     }

@@ -23,6 +23,11 @@ public final class Rejections {
   }
 
   private static boolean isOrContainsApproval(TaskSpec task, JobLookup jobs, Set<String> seen) {
+    if (task.callsInlineJob()) {
+      return task.inlineJob().stream()
+          .flatMap(job -> job.tasks().stream())
+          .anyMatch(inner -> isOrContainsApproval(inner, jobs, seen));
+    }
     return task.isApproval()
         || (task.action() instanceof Action.NestedJob nested
             && !nested.begun()

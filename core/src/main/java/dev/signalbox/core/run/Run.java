@@ -112,6 +112,18 @@ public record Run(
         : Optional.empty();
   }
 
+  /** Like {@link #nestedJobOf}, but an inline job counts as the job in which it is written. */
+  public Optional<Action.NestedJob> registeredJobOf(int task) {
+    return isInInlineJob(task)
+        ? registeredJobOf(spec.indexOf(taskSpec(task).parent()))
+        : nestedJobOf(task);
+  }
+
+  boolean isInInlineJob(int task) {
+    String parent = taskSpec(task).parent();
+    return !parent.isEmpty() && taskSpec(spec.indexOf(parent)).callsInlineJob();
+  }
+
   /** A task's own outputs, from its last attempt or from an earlier run. */
   public Values values(int task) {
     return task(task)
@@ -119,6 +131,11 @@ public record Run(
         .map(Attempt::values)
         .or(() -> Reuse.successOf(this, task).map(Reuse.Result::values))
         .orElse(Values.NONE);
+  }
+
+  /** The outputs that later tasks read. Those of a nested job come from its tasks. */
+  public Values outputs(int task) {
+    return new Inputs(this, ValueRules.CURRENT).outputs(task);
   }
 
   /** The artifacts that a task passes on, from its own end or from an earlier run. */
@@ -137,7 +154,7 @@ public record Run(
     if (taskSpec(task).get(TaskOption.NO_ASSETS)) {
       return Assets.NONE;
     }
-    return nestedJobOf(task).map(Action.NestedJob::assets).orElse(spec.assets());
+    return registeredJobOf(task).map(Action.NestedJob::assets).orElse(spec.assets());
   }
 
   /** The form for storage: a registered job's assets become ids, as the registry stores them. */

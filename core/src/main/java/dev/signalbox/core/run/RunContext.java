@@ -34,6 +34,7 @@ public record RunContext(
     ValueRules own = rules.values().of(run.taskSpec(task));
     List<Parameter> declared =
         run.nestedJobOf(task)
+            .filter(_ -> !run.isInInlineJob(task))
             .flatMap(
                 nested ->
                     jobs.called(nested.name())

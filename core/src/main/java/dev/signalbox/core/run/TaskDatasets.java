@@ -23,7 +23,7 @@ public final class TaskDatasets {
 
   /** The version of the task's job; 0 if the job is not registered. */
   public static int version(Run run, int task) {
-    return run.nestedJobOf(task)
+    return run.registeredJobOf(task)
         .map(Action.NestedJob::version)
         .orElse(run.submission().origin().version());
   }

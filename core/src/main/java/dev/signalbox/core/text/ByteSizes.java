@@ -1,14 +1,16 @@
 package dev.signalbox.core.text;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Parses and formats byte sizes: {@code 512MiB}, {@code 1GiB}, {@code 100MB}, {@code 4096}. */
+/** Parses and formats byte sizes: {@code 512MiB}, {@code 1.5Gi}, {@code 100MB}, {@code 4096}. */
 public final class ByteSizes {
   public static final String FORM = "a size such as 512MiB, 2GiB or 4096";
-  private static final Pattern SHAPE = Pattern.compile("(\\d{1,15})\\s?([A-Za-z]*)");
+  private static final Pattern SHAPE =
+      Pattern.compile("(\\d{1,15})(?:\\.(\\d{1,6}))?\\s?([A-Za-z]*)");
 
   private ByteSizes() {}
 
@@ -18,11 +20,15 @@ public final class ByteSizes {
     if (!matcher.matches()) {
       return OptionalLong.empty();
     }
-    long unit = unit(matcher.group(2));
+    long unit = unit(matcher.group(3));
+    String fraction = Objects.requireNonNullElse(matcher.group(2), "");
+    long millionths = Long.parseLong((fraction + "000000").substring(0, 6));
     long number = Long.parseLong(matcher.group(1));
-    return unit == 0 || number > (1L << 60) / unit
+    return unit == 0
+            || (unit == 1 && !fraction.isEmpty())
+            || number + Long.signum(millionths) > (1L << 60) / unit
         ? OptionalLong.empty()
-        : OptionalLong.of(number * unit);
+        : OptionalLong.of(number * unit + Math.ceilDiv(millionths * unit, 1_000_000));
   }
 
   /** The shortest text that {@link #parse} reads as exactly this size. */
@@ -51,14 +57,14 @@ public final class ByteSizes {
   private static long unit(String name) {
     return switch (name) {
       case "", "B" -> 1;
-      case "KB" -> 1_000;
-      case "MB" -> 1_000_000;
-      case "GB" -> 1_000_000_000;
-      case "TB" -> 1_000_000_000_000L;
-      case "KiB" -> 1L << 10;
-      case "MiB" -> 1L << 20;
-      case "GiB" -> 1L << 30;
-      case "TiB" -> 1L << 40;
+      case "KB", "k" -> 1_000;
+      case "MB", "M" -> 1_000_000;
+      case "GB", "G" -> 1_000_000_000;
+      case "TB", "T" -> 1_000_000_000_000L;
+      case "KiB", "Ki" -> 1L << 10;
+      case "MiB", "Mi" -> 1L << 20;
+      case "GiB", "Gi" -> 1L << 30;
+      case "TiB", "Ti" -> 1L << 40;
       default -> 0;
     };
   }

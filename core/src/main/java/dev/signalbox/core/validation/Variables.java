@@ -181,7 +181,12 @@ public record Variables(Values values, String problem) {
 
   /** Like {@link #named}, without SQL strings such as 'vars.csv' that only look like variables. */
   public static Set<String> expected(JobSpec job) {
-    return withAssets(job, true, EarlyVariables.names(job, job.params()));
+    Set<String> names = new TreeSet<>();
+    job.withInlineJobs()
+        .forEach(
+            each ->
+                names.addAll(withAssets(each, true, EarlyVariables.names(each, each.params()))));
+    return names;
   }
 
   private static Set<String> withAssets(JobSpec job, boolean exact, Set<String> early) {

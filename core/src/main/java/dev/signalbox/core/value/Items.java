@@ -44,6 +44,25 @@ public final class Items {
     return commaSeparated(value);
   }
 
+  /** Makes a JSON array of one text, and gives an untyped array its type. */
+  public static TypedValue typed(TypedValue value) {
+    if (value.type() == ValueType.TEXT
+        && !value.text().isEmpty()
+        && !ResultFiles.isPath(value.text())) {
+      return TypedValue.ofJson(JsonArray.of(List.of(value.text())));
+    }
+    return value.structured();
+  }
+
+  /** Like {@link #of}, but refuses to guess whether the commas of a text separate items. */
+  public static List<String> exact(TypedValue value) throws InvalidListException {
+    if (value.text().contains(",") && !value.isStructure() && value.type() != ValueType.LIST) {
+      throw new InvalidListException(
+          "is text with commas, not a list; write a JSON array, such as [\"a\", \"b\"]");
+    }
+    return of(value.text(), value.type());
+  }
+
   public static List<String> commaSeparated(String value) {
     return Arrays.stream(value.split(",", -1))
         .map(String::strip)

@@ -21,7 +21,7 @@ public final class ResultFiles {
         : List.of();
   }
 
-  static boolean isPath(String text) {
+  public static boolean isPath(String text) {
     return text.startsWith(DIRECTORY) && PATH.matcher(text).matches();
   }
 }

@@ -32,6 +32,7 @@ public record TypedValue(String text, ValueType type) {
     return switch (type) {
       case TEXT, TIME_OF_DAY, DURATION, RUN_TIME -> JsonArray.quoted(text);
       case PARAMETER_TEXT -> isStructure() ? text.strip() : JsonArray.quoted(text);
+      case NULL -> "null";
       case LIST -> JsonArray.of(List.of(text.split(",", -1)));
       case UNKNOWN, NUMBER, BOOLEAN, JSON ->
           JsonArray.isJson(text) && !text.strip().startsWith("\"")

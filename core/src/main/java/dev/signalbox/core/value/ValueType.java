@@ -17,13 +17,17 @@ public enum ValueType {
   TIME_OF_DAY,
   DURATION,
   /** A scheduled time, or the start or end of a run's data interval, in the run's time zone. */
-  RUN_TIME;
+  RUN_TIME,
+  /**
+   * A SQL output that is NULL or has no rows. Its text is empty, and so is the list that it gives.
+   */
+  NULL;
 
   /** Whether values compare as text, so that "1" and "1.0" differ. */
   public boolean isText() {
     return switch (this) {
       case TEXT, PARAMETER_TEXT, TIME_OF_DAY, DURATION, RUN_TIME -> true;
-      case UNKNOWN, NUMBER, BOOLEAN, LIST, JSON -> false;
+      case UNKNOWN, NUMBER, BOOLEAN, LIST, JSON, NULL -> false;
     };
   }
 }

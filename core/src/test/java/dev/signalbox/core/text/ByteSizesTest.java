@@ -14,7 +14,7 @@ class ByteSizesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"", "MiB", "1.5GiB", "-1", "1XB", "999999999999999TiB"})
+  @ValueSource(strings = {"", "MiB", "1.5", "1.5B", "500m", "-1", "1XB", "999999999999999TiB"})
   void rejectsInvalidSizes(String text) {
     assertThat(ByteSizes.parse(text)).isEmpty();
   }

@@ -6,6 +6,7 @@ import dev.signalbox.core.job.Assets;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.validation.Engines;
+import dev.signalbox.jobfile.keys.FileVersion;
 import dev.signalbox.jobfile.keys.JobKeys;
 import dev.signalbox.jobfile.template.TemplatePool;
 import dev.signalbox.jobfile.template.TemplateRequest;
@@ -14,14 +15,18 @@ import dev.signalbox.jobfile.yaml.Fields;
 import dev.signalbox.jobfile.yaml.Problem.Place;
 import dev.signalbox.jobfile.yaml.Problems;
 import dev.signalbox.jobfile.yaml.YamlNode;
+import dev.signalbox.jobfile.yaml.YamlReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads a job's assets: paths relative to the job file, a project, or inline files. */
@@ -37,10 +42,14 @@ final class AssetReader {
   private final Map<String, Place> templates = new TreeMap<>();
   private final @Nullable ProjectAssets project;
   private final boolean readable;
+  private final FileVersion version;
+  private final boolean isolated;
+  private final Set<String> included = new HashSet<>();
   private long bytes;
   private AssetSource.Rest rest = AssetSource.Rest.NONE;
 
-  AssetReader(Fields job, AssetSource source) {
+  AssetReader(Fields job, AssetSource source, FileVersion version) {
+    this.version = version;
     this.job = job;
     this.problems = job.problems();
     this.source = source;
@@ -54,6 +63,65 @@ final class AssetReader {
       }
     }
     this.readable = problems.count() == before;
+    this.isolated = !version.sharesDirectory(job) || project != null;
+    if (project != null && JobKeys.SHARED_DIRECTORY.get(job)) {
+      JobKeys.SHARED_DIRECTORY.reject(
+          job, "cannot be used with a project, whose tasks run in a copy of it");
+    }
+    if (isolated) {
+      source.isolate();
+    }
+  }
+
+  /** Whether runs have their own directories, even if the job file's directory is available. */
+  boolean isIsolated() {
+    return isolated;
+  }
+
+  Map<String, byte[]> contents() {
+    return files;
+  }
+
+  /** Loads the files of nested jobs below the node. Call this before {@link #read()}. */
+  void include(YamlNode node) {
+    include(node, null);
+  }
+
+  /**
+   * {@code origin} is where the job file includes the file that has the node; null in the job file.
+   */
+  private void include(YamlNode node, @Nullable Place origin) {
+    List<YamlNode> tasks =
+        Stream.concat(child(node, "tasks"), child(node, "hooks"))
+            .flatMap(AssetReader::entries)
+            .map(YamlNode.Entry::value)
+            .toList();
+    if (version == FileVersion.V2) {
+      Stream.concat(Stream.of(node), tasks.stream())
+          .flatMap(task -> child(task, "sql"))
+          .flatMap(sql -> child(sql, "file"))
+          .forEach(file -> source.preferReadable(file.text().replaceFirst("^\\./", "")));
+    }
+    for (YamlNode nested : tasks.stream().flatMap(task -> child(task, "job")).toList()) {
+      include(nested, origin);
+      for (YamlNode file :
+          child(nested, "file")
+              .filter(each -> included.size() < Assets.COUNT_MAX && included.add(each.text()))
+              .toList()) {
+        Place place = origin == null ? file.place() : origin;
+        parsedFile(new YamlNode.Scalar(place, file.text(), false), "job")
+            .flatMap(new YamlReader(new Problems())::read)
+            .ifPresent(root -> include(root, place));
+      }
+    }
+  }
+
+  private static Stream<YamlNode.Entry> entries(YamlNode node) {
+    return node instanceof YamlNode.Mapping map ? map.entries().stream() : Stream.empty();
+  }
+
+  private static Stream<YamlNode> child(YamlNode node, String key) {
+    return entries(node).filter(entry -> entry.key().text().equals(key)).map(YamlNode.Entry::value);
   }
 
   /**
@@ -69,6 +137,10 @@ final class AssetReader {
    * version of the job can be exported and restored. Call this before {@link #read()}.
    */
   Optional<byte[]> calendar(YamlNode.Scalar at) {
+    return parsedFile(at, "calendar");
+  }
+
+  private Optional<byte[]> parsedFile(YamlNode.Scalar at, String kind) {
     String path = at.text().replaceFirst("^\\./", "");
     if (!isProject()) {
       for (YamlNode.Entry entry : job.entries(JobKeys.ASSETS.name())) {
@@ -89,12 +161,17 @@ final class AssetReader {
       problems.add(
           at.place(),
           ErrorCode.JOB_TOO_LARGE,
-          "the calendar files have more than " + Assets.BYTES_MAX + " bytes; remove past years");
+          "the "
+              + kind
+              + " files have more than "
+              + Assets.BYTES_MAX
+              + " bytes"
+              + (kind.equals("calendar") ? "; remove past years" : ""));
     } catch (IOException e) {
       problems.add(
           at.place(),
           ErrorCode.JOB_INVALID_VALUE,
-          "the calendar " + Problems.quote(path) + " cannot be read: " + e.getMessage());
+          "the " + kind + " " + Problems.quote(path) + " cannot be read: " + e.getMessage());
     }
     return Optional.empty();
   }
@@ -151,7 +228,8 @@ final class AssetReader {
   /** The size of each asset, by the name that tasks see. */
   Map<String, Long> sizes() {
     if (!JobKeys.ASSETS.isIn(job)) {
-      // The only files are holiday calendars, which must not affect the working directories.
+      // The only files are those that the parser reads, which must not affect the working
+      // directories.
       return Map.of();
     }
     Map<String, Long> sizes = new TreeMap<>(rest.large());
@@ -161,13 +239,13 @@ final class AssetReader {
 
   /**
    * Configures tasks that have a private working directory to start with a copy of the job's files
-   * (assets) in it. Unless {@link #isProject} is true, two cases must opt in with a relative
+   * (assets) in it. Unless {@link #isIsolated} is true, two cases must opt in with a relative
    * workdir: jobs that refer to the separate assets directory, because they may expect an empty
    * working directory; and containers, which use their image's working directory.
    */
   List<TaskSpec> withAssetsInWorkdirs(List<TaskSpec> tasks) {
     if (sizes().isEmpty()
-        || (!isProject() && tasks.stream().anyMatch(AssetReader::namesAssetsDirectory))) {
+        || (!isolated && tasks.stream().anyMatch(AssetReader::namesAssetsDirectory))) {
       return tasks;
     }
     return tasks.stream().map(this::withAssets).toList();
@@ -197,7 +275,7 @@ final class AssetReader {
     return Engines.isProgram(task)
         && task.workdir().isEmpty()
         && task.files().workspace().isEmpty()
-        && (isProject() || task.container().isNone() || task.action() instanceof Action.Database);
+        && (isolated || task.container().isNone() || task.action() instanceof Action.Database);
   }
 
   private static boolean namesAssetsDirectory(TaskSpec task) {

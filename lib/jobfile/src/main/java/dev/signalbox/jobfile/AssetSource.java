@@ -20,6 +20,12 @@ public interface AssetSource {
   /** Makes all later paths relative to the project's root. The empty path is the root itself. */
   default void enter(ProjectAssets project) throws IOException {}
 
+  /** Reports that the job's runs do not work in the job file's directory. */
+  default void isolate() {}
+
+  /** Asks that an asset stay out of the archive if it is small, so that the parser can read it. */
+  default void preferReadable(String path) {}
+
   /** Reads a file that the parser itself needs. It is never put into the archive. */
   default byte[] content(String path) throws IOException {
     byte[] content = read(path).get(path);

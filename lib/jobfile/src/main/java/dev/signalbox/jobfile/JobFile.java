@@ -4,9 +4,9 @@ import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Assets;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.JobSpec;
-import dev.signalbox.core.job.Parameter;
 import dev.signalbox.core.job.RunLimits;
 import dev.signalbox.core.job.TaskGraph;
+import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.registry.After;
 import dev.signalbox.core.registry.JobAlerts;
@@ -14,12 +14,14 @@ import dev.signalbox.core.registry.JobMetadata;
 import dev.signalbox.core.registry.Schedule;
 import dev.signalbox.core.registry.Window;
 import dev.signalbox.core.validation.SpecCheck;
+import dev.signalbox.jobfile.keys.FileVersion;
 import dev.signalbox.jobfile.keys.JobKeys;
-import dev.signalbox.jobfile.keys.ParameterKeys;
 import dev.signalbox.jobfile.keys.ScheduleKeys;
 import dev.signalbox.jobfile.keys.TaskKeys;
 import dev.signalbox.jobfile.keys.TriggerKeys;
 import dev.signalbox.jobfile.keys.WebhookKeys;
+import dev.signalbox.jobfile.tasks.JobContext;
+import dev.signalbox.jobfile.tasks.JobParams;
 import dev.signalbox.jobfile.tasks.TaskListReader;
 import dev.signalbox.jobfile.yaml.Fields;
 import dev.signalbox.jobfile.yaml.Problem;
@@ -28,14 +30,13 @@ import dev.signalbox.jobfile.yaml.Problems;
 import dev.signalbox.jobfile.yaml.YamlNode;
 import dev.signalbox.jobfile.yaml.YamlReader;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Reads a job file, version 1. */
+/** Reads a job file. */
 public final class JobFile {
   public static final int BYTES_MAX = YamlReader.BYTES_MAX;
 
@@ -96,6 +97,7 @@ public final class JobFile {
   private final List<String> hints = new ArrayList<>();
   private final Defaults defaults;
   private final boolean mayDoNothing;
+  private FileVersion unversioned = FileVersion.V1;
 
   private JobFile(Defaults defaults, boolean mayDoNothing) {
     this.defaults = defaults;
@@ -109,6 +111,13 @@ public final class JobFile {
 
   public static Result parse(byte[] content, Defaults defaults) {
     return parse(content, new JobFile(defaults, false));
+  }
+
+  /** Parses a file as this version, unless it names one. */
+  static Result parse(byte[] content, Defaults defaults, FileVersion unversioned) {
+    JobFile file = new JobFile(defaults, false);
+    file.unversioned = unversioned;
+    return parse(content, file);
   }
 
   /** Parses a job file for its schedule only, so tasks are optional. */
@@ -133,14 +142,15 @@ public final class JobFile {
   }
 
   private Optional<Result> job(YamlNode root) {
+    FileVersion version = FileVersion.of(root, problems, unversioned);
+    problems.use(version);
     Fields job = Fields.of(problems, Fields.JOB, root, KEYS, ELSEWHERE);
     String namespace = namespace(job);
     String name = JobKeys.NAME.find(job).orElse(FullName.name(defaults.name()));
     if (name.isEmpty() && !JobKeys.NAME.isIn(job)) {
       job.report(ErrorCode.JOB_MISSING_KEY, "has no \"name\"; add one");
     }
-    Map<String, String> params = new LinkedHashMap<>();
-    List<Parameter> declared = ParameterKeys.read(job, JobKeys.PARAMS.name(), params);
+    JobParams params = JobParams.read(job, version);
     String queue = FullName.ofQueue(namespace, JobKeys.QUEUE.get(job));
     RunLimits limits =
         JobKeys.CONCURRENCY
@@ -148,37 +158,46 @@ public final class JobFile {
             .withTimes(JobKeys.EXPECTED.get(job), JobKeys.DEADLINE.get(job));
     long timeoutMs = JobKeys.TIMEOUT.get(job);
     int priority = JobKeys.PRIORITY.get(job);
-    AssetReader assetReader = new AssetReader(job, defaults.assets());
+    AssetReader assetReader = new AssetReader(job, defaults.assets(), version);
+    assetReader.include(root);
     Schedule schedule = TriggerKeys.readInto(schedule(job, name, assetReader), job, namespace);
     JobAlerts alerts = JobKeys.ALERTS.get(job);
     JobMetadata metadata = JobKeys.metadata(job, namespace);
     Assets assets = assetReader.read();
-    String directory = assetReader.isProject() ? "" : defaults.directory();
-    TaskListReader reader = new TaskListReader(job, directory, namespace, assetReader.sizes());
-    List<TaskSpec> tasks = job.isMap() ? reader.read(name, mayDoNothing, declared) : List.of();
+    String directory = assetReader.isIsolated() ? "" : defaults.directory();
+    var context =
+        new JobContext(version, namespace, directory, assetReader.sizes(), assetReader.contents());
+    TaskListReader reader = new TaskListReader(job, context, params);
+    List<TaskSpec> tasks = job.isMap() ? reader.read(name, mayDoNothing) : List.of();
     hints.addAll(reader.hints());
     if (!problems.isEmpty()) {
       return Optional.empty();
     }
-    TaskGraph graph = TaskGraph.of(assetReader.withAssetsInWorkdirs(tasks));
+
     JobSpec spec =
         new JobSpec(
-            FullName.in(namespace, name),
-            params,
-            queue,
-            timeoutMs,
-            graph,
-            declared,
-            assets,
-            limits);
-    WebhookKeys.check(job, spec, schedule);
-    // The settings were validated above, so a problem here concerns the job's total size.
-    SpecCheck.check(spec)
+                FullName.in(namespace, name),
+                params.defaults(),
+                queue,
+                timeoutMs,
+                TaskGraph.of(tasks),
+                params.declaredFor(tasks),
+                assets,
+                limits)
+            .mapJobs(each -> each.withTasks(assetReader.withAssetsInWorkdirs(each.tasks())))
+            .with(TaskOption.RULES, JobKeys.RULES.get(job));
+    new DirectoryCheck(job, context, spec).run(hints);
+    return checked(
+        job, new Result.Good(spec, priority, schedule, alerts, metadata, List.copyOf(hints)));
+  }
+
+  /** Applies the checks that need the whole job. */
+  private Optional<Result> checked(Fields job, Result.Good good) {
+    WebhookKeys.check(job, good.spec(), good.schedule());
+    // Each setting is valid, so a problem here concerns the job's total size.
+    SpecCheck.check(good.spec())
         .forEach(problem -> problems.add(Place.START, ErrorCode.JOB_TOO_LARGE, problem.toString()));
-    return problems.isEmpty()
-        ? Optional.of(
-            new Result.Good(spec, priority, schedule, alerts, metadata, List.copyOf(hints)))
-        : Optional.empty();
+    return problems.isEmpty() ? Optional.of(good) : Optional.empty();
   }
 
   private String namespace(Fields job) {

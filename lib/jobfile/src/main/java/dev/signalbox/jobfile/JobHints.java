@@ -4,6 +4,7 @@ import dev.signalbox.core.expression.EarlyVariables;
 import dev.signalbox.core.expression.Expression;
 import dev.signalbox.core.expression.JobParameters;
 import dev.signalbox.core.expression.References;
+import dev.signalbox.core.expression.SqlReference;
 import dev.signalbox.core.expression.ValueNames;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.FanOut;
@@ -31,7 +32,7 @@ public final class JobHints {
   /** Matches text that resembles a reference, or an Airflow or GitHub Actions template. */
   private static final Pattern NEAR_MISS =
       Pattern.compile(
-          "(?i)\\$\\{\\{?\\s*(?:each\\b|(?:params?|parameters|vars?|tasks?|item|run|self|state|outputs)[.\\[])[^}]{0,100}}{0,2}|\\{\\{\\s*(?:ds|ds_nodash|params\\.\\w+)\\s*}}|\\$(?:params|vars|tasks)\\.[\\w.]+");
+          "(?i)\\$\\{\\{[^{}]{0,100}}}|\\$\\{\\{?\\s*(?:each\\b|(?:params?|parameters|vars?|tasks?|item|run|self|state|outputs)[.\\[])[^}]{0,100}}{0,2}|\\{\\{\\s*(?:ds|ds_nodash|params\\.\\w+)\\s*}}|\\$(?:params|vars|tasks)\\.[\\w.]+");
 
   private static final Pattern SHELL_VARIABLE =
       Pattern.compile("\\$\\{?([A-Za-z_]\\w*+)(?!\\.\\w+})");
@@ -41,6 +42,7 @@ public final class JobHints {
       Pattern.compile(
           "\\b(if|state|until|defaults|retry|exit-codes|parallel|load|default|(?i:getvariable))\\b");
 
+  private static final Pattern LONG_SCRIPT = Pattern.compile("script\"?:.*([|>;*]|\\\\n)");
   private static final Pattern STEP = Pattern.compile("[*?\\d]/\\d");
 
   /** No shebang, or a shell's. Scripts in other languages may use {@code ${a.b}} legitimately. */
@@ -59,7 +61,8 @@ public final class JobHints {
     return (file.contains("$") && (file.contains("env") || REFERENCE.matcher(file).find()))
         || NEAR_MISS.matcher(file).find()
         || KEYS.matcher(file).find()
-        || file.contains("artifacts")
+        || file.contains("artifact")
+        || LONG_SCRIPT.matcher(file).find()
         || file.contains("windows")
         || file.contains("calendar")
         || STEP.matcher(file).find();
@@ -74,8 +77,8 @@ public final class JobHints {
     constants
         .inEventFilter(job.schedule().on().condition())
         .forEach(hint -> found.hints.put(hint, "\"on\": " + hint));
+    job.spec().allTasks().forEach(found::check);
     for (TaskSpec task : job.spec().tasks()) {
-      found.check(task);
       found.checkSharedState(job.spec(), task);
       SqlVariableHints.of(job.spec(), task).forEach(hint -> found.add(task, hint));
       Stream.of(task.when().condition(), task.get(TaskOption.REPEAT).until())
@@ -141,7 +144,8 @@ public final class JobHints {
   }
 
   private void check(TaskSpec task) {
-    if (task.action() instanceof Action.Database database) {
+    if (task.action() instanceof Action.Database database
+        && !task.get(TaskOption.STRICT_REFERENCES)) {
       references(task, database.sql().setup() + "\n" + database.sql().text(), true);
     } else if (task.action() instanceof Action.Script script
         && SHELL_SCRIPT.matcher(script.text()).lookingAt()) {
@@ -211,15 +215,20 @@ public final class JobHints {
         .filter(
             found ->
                 !REFERENCE.matcher(found.group()).matches()
-                    && found.group().contains(".")
-                    && Expression.parse(found.group(1)).isPresent())
+                    && (sql
+                        || found.group().contains(".")
+                        || task.fanOut().isDue()
+                        || !task.listLoop().isEmpty())
+                    && SqlReference.parse(found.group(1)).isPresent())
         .forEach(
             found ->
                 add(
                     task,
                     found.group()
                         + " is not replaced in "
-                        + (sql ? "SQL; use getvariable()" : "a script; pass it in \"env\"")));
+                        + (sql
+                            ? "SQL; use getvariable(), or add \"version: 2\""
+                            : "a script; pass it in \"env\"")));
     Matcher reference = REFERENCE.matcher(text);
     while (reference.find()) {
       String name = reference.group(2);

@@ -5,10 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.signalbox.jobfile.JobFile.Result.Bad;
+import dev.signalbox.jobfile.keys.JobKeys;
+import dev.signalbox.jobfile.keys.TaskKeys;
 import dev.signalbox.jobfile.yaml.Problem;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -54,21 +58,32 @@ class JobSchemaTest {
           /$defs/schedule/properties           ; {script: x, schedule: {every: 1m, qqqqqqqq: 1}}
           """)
   void theSchemaHasTheKeysThatAreRead(String place, String document) {
-    Bad bad =
-        (Bad)
-            JobFile.parse(
-                document.getBytes(StandardCharsets.UTF_8), new JobFile.Defaults("f", "/d"));
-    String message =
-        bad.problems().stream()
-            .map(Problem::message)
-            .filter(text -> text.contains(KNOWN))
-            .findFirst()
-            .orElseThrow();
-    List<String> known =
-        Arrays.asList(message.substring(message.indexOf(KNOWN) + KNOWN.length()).split(", "));
+    Set<String> candidates = new TreeSet<>(TaskKeys.TABLE.names());
+    candidates.addAll(JobKeys.TABLE.names());
+    schema
+        .findValues("properties")
+        .forEach(each -> each.fieldNames().forEachRemaining(candidates::add));
+    messages(document)
+        .filter(text -> text.contains(KNOWN))
+        .forEach(
+            text ->
+                candidates.addAll(
+                    Arrays.asList(
+                        text.substring(text.indexOf(KNOWN) + KNOWN.length()).split(", "))));
+    candidates.removeIf(
+        key ->
+            messages(document.replace("qqqqqqqq", key))
+                .anyMatch(text -> text.startsWith("unknown key")));
     assertThat(schema.at(place).fieldNames())
         .toIterable()
-        .containsExactlyInAnyOrderElementsOf(known);
+        .containsExactlyInAnyOrderElementsOf(candidates);
+  }
+
+  private static Stream<String> messages(String document) {
+    return JobFile.parse(document.getBytes(StandardCharsets.UTF_8), new JobFile.Defaults("f", "/d"))
+            instanceof Bad bad
+        ? bad.problems().stream().map(Problem::message)
+        : Stream.empty();
   }
 
   @Test

@@ -41,10 +41,10 @@ class ResourceKeysTest {
       textBlock =
           """
           resources: {cpu: 2} | write cpus
-          resources: {cpus: 500m} | such as 0.5 or 2
+          resources: {cpus: 500x} | such as 0.5 or 2
           resources: {cpus: -1} | such as 0.5 or 2
           resources: {memory: 512} | a size from 6MiB
-          resources: {memory: 4Gi} | such as 512MiB or 4GiB
+          resources: {memory: 4Gx} | such as 512MiB or 4GiB
           resources: {gpu: 0.5} | a whole number
           resources: {memory: {max: 1GiB}} | a size from 6MiB
           resources: {CPUS: 1} | lowercase

@@ -8,6 +8,7 @@ import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.state.Entry;
 import dev.signalbox.core.submission.RunCommand;
+import dev.signalbox.jobfile.keys.FileVersion;
 import dev.signalbox.jobfile.keys.Key;
 import dev.signalbox.jobfile.keys.TaskKeys;
 import dev.signalbox.jobfile.keys.TaskKind;
@@ -103,7 +104,10 @@ class TaskKindTest {
   void eachKeyHasAnEffectOrIsReported(TaskKind kind) {
     JobSpec plain = JobDriver.parse(file(action(kind)));
     for (Key<TaskSpec, ?> key : TaskKeys.TABLE.keys()) {
-      if (TaskKeys.ACTIONS.contains(key) || action(kind).contains(key.name() + ": ")) {
+      // FileVersionTest covers the switches, whose effect depends on the text of the task.
+      if (FileVersion.switches().contains(key)
+          || TaskKeys.ACTIONS.contains(key)
+          || action(kind).contains(key.name() + ": ")) {
         continue;
       }
       String written =

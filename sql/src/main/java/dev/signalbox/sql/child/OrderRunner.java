@@ -1,6 +1,8 @@
 package dev.signalbox.sql.child;
 
 import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.job.Action;
+import dev.signalbox.rows.sql.SqlBindings;
 import dev.signalbox.rows.sql.SqlOrder;
 import dev.signalbox.sql.database.Cancellation;
 import dev.signalbox.sql.database.Database;
@@ -18,8 +20,10 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +34,9 @@ final class OrderRunner {
     static final Range ALL = new Range(1, Integer.MAX_VALUE);
   }
 
-  private final SqlOrder order;
+  /** The request. Its references are bound once the database's dialect is known. */
+  private SqlOrder order;
+
   private final Range range;
   private final FrameOutput output;
   private final SqlOutputs taskOutputs;
@@ -54,7 +60,9 @@ final class OrderRunner {
     this.order = order;
     this.range = range;
     this.output = output;
-    this.taskOutputs = new SqlOutputs(order.valuesFile());
+    this.taskOutputs =
+        new SqlOutputs(
+            order.valuesFile(), SqlBindings.takeFrom(new TreeMap<>(order.params())).typedOutputs());
     this.terminal = terminal;
     this.cancellation = cancellation;
   }
@@ -89,6 +97,25 @@ final class OrderRunner {
         && split(Dialect.DUCKDB).statements().stream().allMatch(DuckDbStatements::looksLikeQuery);
   }
 
+  /** Binds the references on the first call, and returns the program's text. */
+  private String bind(Dialect dialect) throws RejectedException {
+    Map<String, String> params = new TreeMap<>(order.params());
+    SqlBindings bindings = SqlBindings.takeFrom(params);
+    if (!bindings.equals(SqlBindings.NONE)) {
+      SqlConstants constants = new SqlConstants(dialect, params);
+      Action.Sql sql =
+          new Action.Sql(
+              ReferenceBinder.bind(order.sql().text(), bindings, constants),
+              order.sql().datasource(),
+              ReferenceBinder.bind(order.sql().setup(), bindings, constants));
+      order =
+          new SqlOrder(
+              sql, params, order.defaultDatabasePath(), order.valuesFile(), order.statementRetry());
+      program = null;
+    }
+    return order.sql().text();
+  }
+
   private SplitProgram split(Dialect dialect) {
     if (program == null) {
       program = Splitter.split(order.sql().text(), dialect);
@@ -102,7 +129,7 @@ final class OrderRunner {
    */
   boolean run(Database database, Optional<DataInputStream> input)
       throws RejectedException, SQLException, IOException, InterruptedException {
-    String text = order.sql().text();
+    String text = bind(database.dialect());
     List<Statement> statements = split(database.dialect()).statements();
     rejectUnrunnable(split(database.dialect()), database.dialect());
     ExtendedStatements extended =

@@ -35,11 +35,18 @@ final class OutputColumn {
   private int chars;
   private boolean array;
   private boolean numeric;
+  private boolean typed;
 
   OutputColumn(int index, String name, String statement) {
     this.index = index;
     this.name = name;
     this.statement = statement;
+  }
+
+  /** Makes the output keep its column's type. Several rows are a list. */
+  OutputColumn typed() {
+    typed = true;
+    return this;
   }
 
   int index() {
@@ -52,7 +59,7 @@ final class OutputColumn {
 
   /** Throws {@link LimitExceeded} if the row's value is binary or exceeds the outputs' limit. */
   void add(List<Value> row) {
-    if (name.endsWith(JSON)) {
+    if (typed || name.endsWith(JSON)) {
       add(json(row.get(index)), false);
     } else {
       add(row.get(index));
@@ -91,7 +98,7 @@ final class OutputColumn {
               ? plain(real.value())
               : JsonArray.quoted(plain(real.value()));
       case Value.Text text ->
-          name.endsWith(JSON)
+          (typed || name.endsWith(JSON))
                   && (text.kind() == Value.Kind.JSON || text.kind() == Value.Kind.DECIMAL)
                   && JsonArray.isJson(text.value())
               ? text.value().replace('\n', ' ').replace('\r', ' ')
@@ -134,6 +141,10 @@ final class OutputColumn {
           items.isEmpty() ? "null" : items.getFirst());
       return;
     }
+    if (typed) {
+      putTyped(outputs);
+      return;
+    }
     boolean list = array || items.size() != 1;
     if (!list && hasLineBreak(items.getFirst())) {
       throw LimitExceeded.ofTaskOutput(name, "has a line break; an output must be a single line");
@@ -155,6 +166,19 @@ final class OutputColumn {
                         : ValueType.UNKNOWN));
     outputs.clear();
     outputs.putAll(all.encoded());
+  }
+
+  private void putTyped(Map<String, String> outputs) {
+    Map<String, String> nothing =
+        Values.NONE.with(name, new TypedValue("", ValueType.NULL)).encoded();
+    outputs.keySet().removeAll(nothing.keySet());
+    outputs.remove(name + ":");
+    if (items.isEmpty() || items.equals(List.of("null"))) {
+      outputs.putAll(nothing);
+    } else {
+      outputs.put(
+          name + ":", items.size() == 1 ? items.getFirst() : "[" + String.join(",", items) + "]");
+    }
   }
 
   private static boolean hasLineBreak(String text) {

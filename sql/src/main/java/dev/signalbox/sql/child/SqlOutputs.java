@@ -29,10 +29,12 @@ final class SqlOutputs {
   private static final int COLUMNS_BYTES_MAX = 2_500;
 
   private final String file;
+  private final boolean typed;
   private final Map<String, String> values = new TreeMap<>();
 
   /** {@code file} is the task's outputs file, which takes {@code NAME=VALUE} lines. */
-  SqlOutputs(String file) {
+  SqlOutputs(String file, boolean typed) {
+    this.typed = typed;
     this.file = file;
   }
 
@@ -48,7 +50,8 @@ final class SqlOutputs {
         describe(plain, columns.subList(0, i));
       } else if (columns.get(i).name().startsWith(PREFIX)) {
         String name = columns.get(i).name().substring(PREFIX.length());
-        gathered.add(new OutputColumn(i, name, statement));
+        OutputColumn output = new OutputColumn(i, name, statement);
+        gathered.add(typed && !name.startsWith("signalbox_") ? output.typed() : output);
       }
     }
     return gathered;

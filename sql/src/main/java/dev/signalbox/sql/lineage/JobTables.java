@@ -1,5 +1,6 @@
 package dev.signalbox.sql.lineage;
 
+import dev.signalbox.core.expression.Expression;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Assets;
 import dev.signalbox.core.job.CheckedTasks;
@@ -62,8 +63,11 @@ public final class JobTables {
       JobSpec job,
       Function<TaskSpec, Optional<Dialect>> dialects,
       Function<String, String> largeFiles) {
-    List<TaskSpec> tasks =
-        job.tasks().stream().map(new JobTables(job, dialects, largeFiles)::withTables).toList();
+    return job.mapJobs(each -> new JobTables(each, dialects, largeFiles).addToOwnTasks());
+  }
+
+  private JobSpec addToOwnTasks() {
+    List<TaskSpec> tasks = job.tasks().stream().map(this::withTables).toList();
     if (tasks.equals(job.tasks())) {
       return job;
     }
@@ -121,7 +125,15 @@ public final class JobTables {
   private TableUse scan(Program program, TaskSpec task) {
     String text = program.file().isEmpty() ? program.sql().text() : read(program.file());
     Dialect dialect = dialects.apply(task).orElseGet(() -> guess(text));
-    return new TableUse(dialect).scan(program.sql().setup()).scan(text);
+    return new TableUse(dialect)
+        .scan(withoutReferences(program.sql().setup(), task))
+        .scan(withoutReferences(text, task));
+  }
+
+  private static String withoutReferences(String sql, TaskSpec task) {
+    return task.get(TaskOption.STRICT_REFERENCES)
+        ? Expression.BRACES.matcher(sql).replaceAll(TableUse.UNKNOWN)
+        : sql;
   }
 
   private static Dialect guess(String text) {

@@ -27,6 +27,8 @@ class DocumentedJobsTest {
         "docs/getting-started.md",
         "docs/reference/job-file.md",
         "docs/guides/graphs.md",
+        "docs/guides/groups.md",
+        "docs/guides/scripts.md",
         "docs/guides/http.md",
         "docs/guides/identity.md",
         "docs/guides/sql.md",

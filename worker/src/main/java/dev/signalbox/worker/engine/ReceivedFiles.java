@@ -104,6 +104,18 @@ record ReceivedFiles(Path directory, Path record, FilePlan plan, BlobPort blobs)
     return replaced;
   }
 
+  /** The received files whose current version this task has written. */
+  Set<String> writtenBy(String task) throws IOException {
+    Set<String> names = new TreeSet<>();
+    for (String line :
+        Files.exists(sources()) ? Files.readAllLines(sources()) : List.<String>of()) {
+      if (line.startsWith(task + " ")) {
+        names.add(line.substring(task.length() + 1));
+      }
+    }
+    return names;
+  }
+
   private boolean isFile(String name) {
     return Files.isRegularFile(directory.resolve(name), LinkOption.NOFOLLOW_LINKS);
   }

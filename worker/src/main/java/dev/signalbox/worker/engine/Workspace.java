@@ -1,6 +1,7 @@
 package dev.signalbox.worker.engine;
 
 import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.job.Artifact;
 import dev.signalbox.core.job.Blob;
 import dev.signalbox.core.job.PathPattern;
 import dev.signalbox.core.job.TaskSpec;
@@ -384,6 +385,7 @@ public final class Workspace {
   private Changes addChanged(FileSet files, boolean withUndeclared) throws IOException {
     Set<String> deleted = new TreeSet<>();
     Set<String> unchanged = new TreeSet<>();
+    Set<String> accumulated = received().writtenBy(task.name());
     for (Map.Entry<String, Fate> each : received().fates().entrySet()) {
       String name = each.getKey();
       Path file = collectedFrom().resolve(name);
@@ -395,10 +397,15 @@ public final class Workspace {
             .forEach(deleted::add);
       } else if (fate == Fate.CHANGED && withUndeclared) {
         files.add(name, file, Files.isExecutable(file));
+      } else if (fate == Fate.UNCHANGED && accumulated.contains(name)) {
+        files.add(name, workdir().resolve(name), Files.isExecutable(workdir().resolve(name)));
       } else if (fate == Fate.UNCHANGED && files.names().contains(name)) {
         unchanged.add(name);
       }
     }
+    deletedByEarlierRepetitions().stream()
+        .filter(name -> !Files.exists(collectedFrom().resolve(name)))
+        .forEach(deleted::add);
     Set<String> replacing = new TreeSet<>(files.names());
     replacing.removeAll(unchanged);
     replacing.addAll(deleted);
@@ -415,6 +422,13 @@ public final class Workspace {
         unchanged,
         received().replacedWith(replacing),
         named);
+  }
+
+  private Set<String> deletedByEarlierRepetitions() throws IOException {
+    List<Artifact> inputs = transfer.plan().inputs();
+    return !inputs.isEmpty() && inputs.getLast().task().equals(task.name())
+        ? Changes.read(new Download(blobs, inputs.getLast().archive())).deleted()
+        : Set.of();
   }
 
   /** Only declared artifacts are copied out of a container, so others count as unchanged. */

@@ -20,18 +20,20 @@ import java.util.List;
  * @param resumable whether its outputs are reported even if it has failed
  * @param mayBeOld whether the task may be from release 0.4, which had no events
  */
-record EndReports(boolean resumable, boolean mayBeOld) {
-  static final EndReports PLAIN = new EndReports(false, false);
+record EndReports(boolean resumable, boolean mayBeOld, FailureAdvice advice) {
+  static final EndReports PLAIN = new EndReports(false, false, FailureAdvice.NONE);
 
   static EndReports forAttempt(WorkerPort.Held attempt) {
     TaskSpec task = attempt.run().taskSpec(attempt.task());
     return new EndReports(
         task.get(TaskOption.EXPRESSIONS) || !task.get(TaskOption.SETS_VARS).isEmpty(),
-        attempt.rules().mayBeOld() && task.get(TaskOption.SENDS).isEmpty());
+        attempt.rules().mayBeOld() && task.get(TaskOption.SENDS).isEmpty(),
+        FailureAdvice.of(task));
   }
 
   /** Builds the report, moving dataset updates and events out of the task outputs. */
-  AttemptCommand.ReportEnded of(AttemptKey key, Outcome outcome, long startedMs, double random) {
+  AttemptCommand.ReportEnded of(AttemptKey key, Outcome ended, long startedMs, double random) {
+    Outcome outcome = advice.addTo(ended);
     var plain = new AttemptCommand.ReportEnded(key, outcome, startedMs, random);
     boolean succeeded = outcome.state() == AttemptState.SUCCEEDED;
     // A failed SQL program that can resume keeps all its outputs for the next attempt.

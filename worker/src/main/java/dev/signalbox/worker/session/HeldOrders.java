@@ -7,8 +7,10 @@ import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.TriggerRule;
 import dev.signalbox.core.run.Run;
+import dev.signalbox.rows.sql.SqlBindings;
 import dev.signalbox.worker.engine.AttemptOrder;
 import dev.signalbox.worker.engine.AttemptResources;
+import dev.signalbox.worker.engine.StrictShell;
 import dev.signalbox.worker.engine.Transfer;
 import dev.signalbox.worker.python.RunnerScript;
 import dev.signalbox.worker.session.WorkerPort.Held;
@@ -47,9 +49,9 @@ final class HeldOrders {
       throws IOException, ExpressionException {
     Run run = attempt.run();
     Resolver resolver = attempt.resolver();
-    Map<String, String> params = resolver.values().encoded();
+    Map<String, String> params = SqlBindings.of(spec, resolver).addTo(resolver.values().encoded());
     TaskSpec task =
-        RunnerScript.replace(resolver.task(spec), resolver, run, attempt.task())
+        RunnerScript.replace(StrictShell.apply(resolver.task(spec)), resolver, run, attempt.task())
             .withEnv(resolver.environment(spec, secrets.values()));
     if (spec.action() instanceof Action.Extension) {
       task = task.withAction(resolver.action(spec.action(), secrets.values()));

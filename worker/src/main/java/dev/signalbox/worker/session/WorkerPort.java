@@ -12,6 +12,7 @@ import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.InputPart;
 import dev.signalbox.core.run.InputTaken;
 import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunReport;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
@@ -44,9 +45,13 @@ public interface WorkerPort {
      * level 6 lack that field, so their job's setting is used.
      */
     Resolver resolver() {
-      return JobRules.of(run.taskSpec(task)) == JobRules.UNSET
-          ? run.resolver(task, LevelRules.at(rules().limit(FeatureLevel.CURRENT)).common().values())
-          : run.resolver(task);
+      Resolver resolver =
+          JobRules.of(run.taskSpec(task)) == JobRules.UNSET
+              ? run.resolver(
+                  task, LevelRules.at(rules().limit(FeatureLevel.CURRENT)).common().values())
+              : run.resolver(task);
+      String ui = environment.get(RunReport.UI_VARIABLE);
+      return ui == null ? resolver : resolver.replacing(RunReport.UI_PLACEHOLDER, ui);
     }
   }
 

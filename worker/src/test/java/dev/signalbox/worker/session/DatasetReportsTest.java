@@ -150,7 +150,12 @@ final class DatasetReportsTest {
     Outcome written = outcome("signalbox_event=launch\nsignalbox_event_count=3");
     assertThat(EndReports.PLAIN.of(KEY, written, 0, 0).outcome().message())
         .contains("signalbox_event: it is not a JSON object");
-    assertThat(new EndReports(false, true).of(KEY, written, 0, 0).outcome().values().texts())
+    assertThat(
+            new EndReports(false, true, FailureAdvice.NONE)
+                .of(KEY, written, 0, 0)
+                .outcome()
+                .values()
+                .texts())
         .isEqualTo(Map.of("signalbox_event", "launch", "signalbox_event_count", "3"));
   }
 }

@@ -39,7 +39,7 @@ final class AfterHints {
     Map<String, Set<String>> writers = new LinkedHashMap<>();
     jobs.forEach(
         (name, job) -> {
-          for (TaskSpec task : JobTables.addTo(job.spec()).tasks()) {
+          for (TaskSpec task : JobTables.addTo(job.spec()).allTasks()) {
             DatasetUse use = task.get(TaskOption.TABLES);
             index(readers, use.reads(), name);
             index(writers, use.produces(), name);

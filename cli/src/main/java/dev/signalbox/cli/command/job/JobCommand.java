@@ -234,6 +234,26 @@ public final class JobCommand extends CommandGroup {
   }
 
   @Command(
+      name = "upgrade",
+      sortOptions = false,
+      description = {
+        "Rewrite job files to version 2, without changing what they do.",
+        "",
+        "Comments stay. Where a job needs an old default, a key is added and listed.",
+        "A job that needs a change by hand stays as it is, and the exit code is 2.",
+        ""
+      },
+      footer = {
+        "",
+        "Examples:",
+        "  signalbox job upgrade jobs/",
+        "  signalbox job upgrade nightly.yaml --dry-run"
+      })
+  int upgrade(@Mixin FileUpgrade files, @Mixin HelpOption help) {
+    return files.run(context);
+  }
+
+  @Command(
       name = "schema",
       description = {"Print the JSON Schema of job files, for use in editors.", ""},
       footer = {

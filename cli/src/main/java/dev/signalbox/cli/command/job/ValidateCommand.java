@@ -33,6 +33,7 @@ import dev.signalbox.sql.split.Dialect;
 import dev.signalbox.wire.SpecMessages;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -47,7 +48,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "validate",
     sortOptions = false,
-    customSynopsis = "signalbox validate [OPTIONS] FILE|DIR",
+    customSynopsis = "signalbox validate [OPTIONS] FILE|DIR...",
     description = {
       "Validate job files or a SQL program without a server.",
       "",
@@ -77,10 +78,11 @@ public final class ValidateCommand implements Callable<Integer> {
   private final AfterHints after = new AfterHints();
 
   @Parameters(
+      arity = "1..*",
       paramLabel = "FILE",
       description =
           "A job file (.yaml, .yml, .py), a SQL program (.sql), a directory, or - for standard input.")
-  private String file = "";
+  private List<String> paths = new ArrayList<>();
 
   @Option(names = "--json", description = "Print JSON.")
   private boolean json;
@@ -115,6 +117,30 @@ public final class ValidateCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
+    int code = ExitCode.SUCCEEDED;
+    for (String path : paths) {
+      if (paths.size() > 1 && path.endsWith(".test.yaml")) {
+        Session.say(context, "skipped " + path + "; check it with: signalbox test");
+        continue;
+      }
+      try {
+        code = Math.max(code, validate(path));
+      } catch (CliException e) {
+        if (paths.size() == 1) {
+          throw e;
+        }
+        Session.say(context, String.valueOf(e.getMessage()));
+        code = Math.max(code, e.exitCode());
+      }
+    }
+    context.terminal().flush();
+    if (paths.size() > 1 || Files.isDirectory(context.directory().resolve(paths.getFirst()))) {
+      after.hints().forEach(hint -> context.terminal().printErr(hint + "\n"));
+    }
+    return code;
+  }
+
+  private int validate(String file) {
     Path directory = context.directory().resolve(file);
     if (!Files.isDirectory(directory)) {
       return check(read(file));
@@ -126,19 +152,15 @@ public final class ValidateCommand implements Callable<Integer> {
       throw CliException.usage(
           ErrorCode.CLI_FILE_NOT_FOUND, "no job files (.yaml or .yml) were found in " + file);
     }
-    int code =
-        files.stream()
-            .flatMap(
-                path ->
-                    path.endsWith(".py")
-                        ? InputFile.found(context, path).stream()
-                        : Stream.of(read(path)))
-            .mapToInt(this::check)
-            .max()
-            .orElse(ExitCode.SUCCEEDED);
-    context.terminal().flush();
-    after.hints().forEach(hint -> context.terminal().printErr(hint + "\n"));
-    return code;
+    return files.stream()
+        .flatMap(
+            path ->
+                path.endsWith(".py")
+                    ? InputFile.found(context, path).stream()
+                    : Stream.of(read(path)))
+        .mapToInt(this::check)
+        .max()
+        .orElse(ExitCode.SUCCEEDED);
   }
 
   private InputFile read(String path) {

@@ -129,7 +129,15 @@ public final class GraphCommand extends ClientCommand {
   private static Task task(TaskSpec task) {
     List<String> facts = new ArrayList<>();
     switch (task.action()) {
-      case Action.NestedJob job -> facts.add("runs " + job.name());
+      case Action.NestedJob job ->
+          facts.add(
+              "runs "
+                  + task.inlineJob()
+                      .map(
+                          inline ->
+                              String.join(
+                                  ", ", inline.tasks().stream().map(TaskSpec::name).toList()))
+                      .orElse(job.name()));
       case Action.DetachedJob job -> facts.add("starts " + job.name());
       case Action.AwaitedJob job -> facts.add("starts " + job.name() + " and waits for it");
       case Action.DatasetWait wait -> facts.add("waits for dataset " + wait.dataset());

@@ -155,7 +155,7 @@ final class RealTestServer implements JobTestServer {
     try (Session session = Session.openQuietly(context, target)) {
       set(session, environment);
       if (jobs.stream()
-          .flatMap(job -> job.spec().tasks().stream())
+          .flatMap(job -> job.spec().allTasks().stream())
           .anyMatch(task -> !task.get(TaskOption.IDENTITY).isNone())) {
         // With a dummy issuer, nothing outside the test trusts the tasks' identity tokens.
         var issuer = SetIssuerRequest.newBuilder().setIssuer("https://signalbox-test.invalid");

@@ -62,10 +62,12 @@ public final class ContainerKeys {
               "Mounts, each as `SOURCE:TARGET`, or `SOURCE:TARGET:ro` for read-only.")
           .from(Container::mounts);
   private static final Key<Container, Long> MEMORY =
-      TABLE.key("memory", Type.SIZE, "The container's memory limit.").from(Container::memoryBytes);
+      TABLE
+          .key("memory", Type.SIZE, "The container's memory limit. Version 1 only.")
+          .from(Container::memoryBytes);
   private static final Key<Container, Double> CPUS =
       TABLE
-          .key("cpus", Type.decimal(0.01, 10_000), "The container's CPU limit.")
+          .key("cpus", Type.decimal(0.01, 10_000), "The container's CPU limit. Version 1 only.")
           .from(container -> container.cpuMillis() / 1_000.0);
 
   private ContainerKeys() {}

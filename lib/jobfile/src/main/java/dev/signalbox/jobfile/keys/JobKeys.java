@@ -26,6 +26,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /** The top-level keys of a job file. */
 public final class JobKeys {
@@ -106,6 +107,13 @@ public final class JobKeys {
       RETENTION_LIMITS.key(
           "age", DURATION, "How long to keep each of them after it ends. Default: no limit.");
 
+  public static final Key<Job, Integer> VERSION =
+      TABLE
+          .key(
+              "version",
+              Type.integer(1, 2),
+              "The [version of the job file](job-versions.md), which selects its defaults. Write `2` in new files.")
+          .byDefault(1);
   public static final Key<Job, String> NAMESPACE =
       TABLE
           .key(
@@ -258,6 +266,11 @@ public final class JobKeys {
               anyOf(STRING, STRINGS, PROJECT.type(), anyOf(STRING, BINARY_ASSET.type()).map()),
               "[Files that are sent with the job](../guides/assets.md): paths such as `[query.sql, lib/]`, a [project](../guides/assets.md#projects), or a map of file names to contents.")
           .from(job -> job.spec().assets().isNone() ? null : assets(job.spec().assets()));
+  public static final Key<Job, Boolean> SHARED_DIRECTORY =
+      TABLE.key(
+          "shared-directory",
+          Type.BOOLEAN,
+          "If `true`, all runs [work in the job file's directory](#working-directory), where the server has it. Default: `false`; in version 1, `true`.");
   public static final Key<Job, Object> DEFAULTS =
       TABLE.key(
           "defaults", TaskKeys.DEFAULTS.type(), "[Default settings](#defaults) for all tasks.");
@@ -278,12 +291,37 @@ public final class JobKeys {
           HOOK_NAMES.type(),
           "[Tasks that run before or after all others](../guides/graphs.md#hooks).");
 
+  public static final Key<Job, Map<String, String>> OUTPUTS =
+      TABLE
+          .key(
+              "outputs",
+              Type.variables(Bounds.PARAMS_MAX),
+              "The [outputs](../guides/groups.md#outputs) of a task that calls this job, such as `{rows: \"${tasks.count.rows}\"}`.")
+          .from(job -> outputs(job.spec()));
+
   /** The task keys that a job without {@code tasks} has at its top level. */
   public static final KeyTable<TaskSpec> SINGLE_TASK =
       TaskKeys.HOOK.subset(
           "singleTask", key -> !key.equals(TaskKeys.JOB) && !TABLE.names().contains(key.name()));
 
+  /** The keys of a job that is written inside another, besides those of {@link #SINGLE_TASK}. */
+  public static final KeyTable<Job> INLINE =
+      TABLE.subset(
+          "inlineJob",
+          List.<Key<Job, ?>>of(
+                  DESCRIPTION, PARAMS, AT_MOST, TIMEOUT, DEFAULTS, TASKS, HOOKS, OUTPUTS)
+              ::contains);
+
   private JobKeys() {}
+
+  private static Map<String, String> outputs(JobSpec job) {
+    Map<String, String> outputs = new TreeMap<>();
+    for (TaskSpec task : job.tasks()) {
+      task.get(TaskOption.EXPORTS)
+          .forEach((name, own) -> outputs.put(name, "${tasks." + task.name() + "." + own + "}"));
+    }
+    return outputs;
+  }
 
   public static JobMetadata metadata(Fields job, String namespace) {
     List<String> tags = TAGS.get(job).stream().map(String::strip).distinct().toList();
@@ -334,7 +372,11 @@ public final class JobKeys {
     for (TaskSpec task : tasks) {
       Map<String, Object> keys = TaskKeys.TABLE.write(withRelativePool(task, namespace));
       keys.computeIfPresent(
-          TaskKeys.JOB.name(), (_, job) -> FullName.within(namespace, job.toString()));
+          TaskKeys.JOB.name(),
+          (_, job) ->
+              task.inlineJob()
+                  .<Object>map(inline -> INLINE.write(new Job(inline, 0)))
+                  .orElseGet(() -> FullName.within(namespace, job.toString())));
       document.put(task.name(), keys);
     }
     return document;

@@ -97,7 +97,11 @@ public final class Key<R, T> {
   }
 
   public Optional<YamlNode> node(Fields fields) {
-    return fields.node(name());
+    return fields.node(nameIn(fields));
+  }
+
+  private String nameIn(Fields fields) {
+    return fields.has(names.getLast()) ? names.getLast() : name();
   }
 
   /** The value, or the default if the key is absent or invalid. Reports a missing required key. */
@@ -126,7 +130,7 @@ public final class Key<R, T> {
 
   /** Reports an invalid value at the key. The message starts with the key and its map. */
   public void reject(Fields fields, String predicate) {
-    fields.report(name(), ErrorCode.JOB_INVALID_VALUE, predicate);
+    fields.report(nameIn(fields), ErrorCode.JOB_INVALID_VALUE, predicate);
   }
 
   /** Sets the value in the record, if the key is present and declared with {@link #maps}. */

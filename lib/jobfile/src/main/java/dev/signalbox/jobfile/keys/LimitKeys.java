@@ -14,7 +14,7 @@ final class LimitKeys {
           .key(
               "memory",
               Type.SIZE,
-              "The address space of each process. For `sql`, DuckDB's memory limit, up to the server's `sql.memory`.")
+              "The address space of each process. For `sql`, DuckDB's memory limit, up to the server's `sql.memory`. Version 1 only.")
           .from(ResourceLimits::memoryBytes);
   private static final Key<ResourceLimits, Long> CPU =
       TABLE

@@ -33,7 +33,11 @@ final class ResourceKeys {
 
   private static Map<String, Object> properties() {
     Map<String, Object> all = new TreeMap<>();
-    all.put(Resources.CPUS, Map.of("type", "number"));
+    all.put(
+        Resources.CPUS,
+        Type.unparsed("", "type", List.of("number", "string"))
+            .with("pattern", "^[0-9]+m$")
+            .schema());
     all.put(Resources.MEMORY, Type.SIZE.schema());
     all.put(MEMORY_MAX, Type.SIZE.schema());
     List.of(Resources.GPU, Resources.PROCESSES)

@@ -126,7 +126,7 @@ public final class TaskKeys {
           .key(
               "item-of",
               Type.NAME,
-              "The loop that this task is an item of. A run's definition has it, because it lists the items of a plain list as tasks.")
+              "The loop that this task is an item of. A run's definition has it, because it lists the items of a plain list as tasks. Version 1 only.")
           .from(task -> task.env().containsKey(FanOut.VARIABLE) ? null : task.listLoop());
 
   public static final Key<TaskSpec, List<String>> COMMAND =
@@ -154,6 +154,11 @@ public final class TaskKeys {
               "A script for `/bin/sh`, or for the interpreter in its `#!` line.")
           .alwaysWritten()
           .from(action(Action.Script.class, Action.Script::text));
+  public static final Key<TaskSpec, Boolean> STOP_ON_ERROR =
+      versioned(
+          "stop-on-error",
+          TaskOption.STOP_ON_ERROR,
+          "Whether a shell script [stops at its first failed command](../guides/scripts.md), also inside a pipe.");
   public static final Key<TaskSpec, String> PYTHON =
       TABLE
           .key(
@@ -222,14 +227,15 @@ public final class TaskKeys {
           .key(
               "parallel",
               BOOLEAN.with("deprecated", true),
-              "[Deprecated](../guides/sql.md#deprecated-options). Has no effect.")
+              "[Deprecated](../guides/sql.md#deprecated-options). Has no effect. Version 1 only.")
           .from(action(Action.Database.class, own -> own.sql().parallel()));
   public static final Key<TaskSpec, String> RETRY =
       TABLE
           .key(
               "retry",
-              oneOf(List.of("program", "statement")),
-              "What `retries` repeats in a `sql` task: the whole program, or only a [failed read-only statement](../guides/sql.md#statement-retries).")
+              oneOf(List.of("program", "statement"), "; the number of retries is \"retries\""),
+              "What `retries` repeats in a `sql` task: the whole program, or only a [failed read-only statement](../guides/sql.md#statement-retries). Version 2 accepts only the alias.")
+          .alias("retry-scope")
           .byDefault("program")
           .from(
               action(
@@ -240,15 +246,21 @@ public final class TaskKeys {
           .key(
               "fake",
               text(Bounds.VALUE_BYTES_MAX),
-              "A scripted outcome for tests. A server rejects it unless its configuration allows it.")
+              "A scripted outcome for tests. A server rejects it unless its configuration allows it. Version 1 only.")
           .alwaysWritten()
           .from(action(Action.Fake.class, Action.Fake::script));
   public static final Key<TaskSpec, String> JOB =
       TABLE
           .key(
               "job",
-              Type.FULL_NAME,
-              "A registered job to run as a [nested job](../guides/jobs.md#nested-jobs).")
+              anyOf(Type.FULL_NAME, Type.unparsed("map", "type", "object"))
+                  .as(
+                      "",
+                      (task, key) ->
+                          task.holds(key, YamlNode.Mapping.class)
+                              ? Optional.of("inline")
+                              : task.fullName(key)),
+              "A [nested job](../guides/groups.md): the name of a registered job, `{file: PATH}`, or a map with its `tasks`.")
           .from(action(Action.JobCall.class, Action.JobCall::name));
   public static final Key<TaskSpec, Object> PARAMS =
       TABLE
@@ -300,7 +312,7 @@ public final class TaskKeys {
           .key(
               "workdir",
               Type.PATH,
-              "The [working directory](#working-directory). A relative path starts at the job file's directory.")
+              "The [working directory](#working-directory). A relative path starts at the task's own directory, or at the shared one.")
           .from(
               task ->
                   task.files().workspace().isEmpty() ? task.workdir() : task.files().workspace());
@@ -327,6 +339,11 @@ public final class TaskKeys {
           BOOLEAN,
           TaskOption.ARTIFACTS_ALWAYS,
           "If `true`, later tasks also get the artifacts when the task exits with an error.");
+  public static final Key<TaskSpec, Boolean> ACCUMULATES =
+      versioned(
+          "artifacts-accumulate",
+          TaskOption.ACCUMULATES,
+          "Whether a task with `repeat` passes on the artifacts of [all repetitions](../guides/outcomes.md#repetition).");
   static final Key<TaskSpec, RetryPolicy> RETRIES =
       TABLE
           .key("retries", RetryKeys.TYPE, "The number of [retries](#retries).")
@@ -423,6 +440,17 @@ public final class TaskKeys {
 
   static final Key<TaskSpec, String> POD_TEMPLATE = ResourceKeys.podTemplate(TABLE);
 
+  public static final Key<TaskSpec, Boolean> STRICT_REFERENCES =
+      versioned(
+          "strict-references",
+          TaskOption.STRICT_REFERENCES,
+          "Whether [references](../guides/expressions.md#references) work in SQL, and text that only resembles one is an error.");
+  public static final Key<TaskSpec, Boolean> TYPED_VALUES =
+      versioned(
+          "typed-values",
+          TaskOption.TYPED_VALUES,
+          "Whether [SQL outputs](../guides/task-outputs.md#sql-outputs) keep their types, and `for-each` never splits text at commas.");
+
   /** The keys that say what a task does. A task has exactly one of them. */
   public static final List<Key<TaskSpec, ?>> ACTIONS =
       Stream.<Key<TaskSpec, ?>>concat(
@@ -471,6 +499,14 @@ public final class TaskKeys {
     return TABLE
         .key(name, type, description)
         .maps(task -> task.get(option), (task, value) -> task.with(option, value));
+  }
+
+  /** A key whose default depends on the {@link FileVersion}. */
+  private static Key<TaskSpec, Boolean> versioned(
+      String name, TaskOption<Boolean> option, String description) {
+    return TABLE
+        .key(name, BOOLEAN, description + " Default: `true`; in version 1, `false`.")
+        .from(task -> task.get(option));
   }
 
   /** A getter for a key that belongs to one kind of action. */

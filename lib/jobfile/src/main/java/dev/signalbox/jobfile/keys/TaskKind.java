@@ -20,7 +20,8 @@ import java.util.stream.Stream;
  */
 public enum TaskKind {
   COMMAND(TaskKeys.COMMAND, "", Group.PROGRAM, "requirements", "datasource requirements"),
-  SCRIPT(TaskKeys.SCRIPT, "", Group.PROGRAM, "requirements", "datasource requirements"),
+  SCRIPT(
+      TaskKeys.SCRIPT, "", Group.PROGRAM, "requirements stop-on-error", "datasource requirements"),
   DETACHED_JOB(TaskKeys.JOB, "wait: false", Group.CALL, "wait", ""),
   AWAITED_JOB(
       TaskKeys.JOB,
@@ -66,20 +67,22 @@ public enum TaskKind {
           "produces",
           "descriptions",
           "reads",
-          "renamed-from");
+          "renamed-from",
+          "strict-references",
+          "typed-values");
 
   /** The most actions that an error message lists as accepting a key. */
   private static final int NAMED_ACTIONS_MAX = 3;
 
   /** A set of keys that several task kinds accept, with the error text for other keys. */
   private enum Group {
-    PROGRAM(Group.PROCESS + " repeat checks sends reads-vars sets-vars", ""),
+    PROGRAM(Group.PROCESS + " repeat artifacts-accumulate checks sends reads-vars sets-vars", ""),
     CHECKS(
         "datasource setup env secrets secret-files identity workdir retries timeout pool priority resources limits runs-on container pod-template",
         "\"checks\" alone"),
     QUERY(Group.PROCESS + " setup parallel retry", "\"wait-for\""),
     EXTENSION(
-        "tears-down env secrets secret-files workdir artifacts artifacts-from artifacts-always retries timeout on-timeout repeat pool priority grace resources runs-on",
+        "tears-down env secrets secret-files workdir artifacts artifacts-from artifacts-always retries timeout on-timeout repeat artifacts-accumulate pool priority grace resources runs-on",
         "this type of task"),
     CALL("params", "\"job\"; set it in the tasks of that job"),
     WAIT("tears-down timeout on-timeout runs-on", "\"wait-for\", which starts no program"),

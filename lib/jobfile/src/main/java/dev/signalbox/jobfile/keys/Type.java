@@ -60,7 +60,7 @@ public record Type<T>(
           .parsed(0L, text -> boxed(Spans.parse(text)), Spans.FORM, Spans::text);
   static final Type<Long> SIZE =
       json("size", List.of("string", "integer"))
-          .with("pattern", "^[0-9]+([KMGT]i?B|B)?$")
+          .with("pattern", "^[0-9]+((\\.[0-9]+)?([MGT]i?B?|KiB?|KB|k)|B)?$")
           .parsed(0L, text -> boxed(ByteSizes.parse(text)), ByteSizes.FORM, String::valueOf);
 
   /** The schema also lists the versions as numbers, because editors read an unquoted 0.4 as one. */
@@ -169,12 +169,16 @@ public record Type<T>(
 
   /** One of these values. {@code ALL_DONE} is written {@code all-done}. */
   static <E> Type<E> oneOf(List<E> values) {
+    return oneOf(values, "");
+  }
+
+  static <E> Type<E> oneOf(List<E> values, String advice) {
     List<String> words = values.stream().map(Type::word).toList();
     return unparsed("`" + String.join("`, `", words) + "`", "enum", words)
         .parsed(
             values.getFirst(),
             text -> values.stream().filter(value -> word(value).equals(text)).findFirst(),
-            "one of " + String.join(", ", words),
+            "one of " + String.join(", ", words) + advice,
             Type::word);
   }
 

@@ -220,7 +220,7 @@ public final class WaitForKeys {
           map,
           "is "
               + Problems.quote(path)
-              + ", but the server does not have the job file's directory; use an absolute path");
+              + ", but the server does not have the job file's directory, or the job has no shared-directory; use an absolute path");
       return "";
     }
     return Path.of("/", directory).resolve(path).normalize().toString();

@@ -29,7 +29,7 @@ import java.util.stream.Stream;
  */
 final class CheckTasks {
   private static final Pattern READS_ITEM =
-      Pattern.compile("(?i)getvariable\\(\\s*'each['.]|\\$\\{each[.}]");
+      Pattern.compile("(?i)getvariable\\(\\s*'each['.]|\\$\\{each\\b");
 
   /** The trigger of a {@code for-each} task's checks, which skipped items must not prevent. */
   private static final Trigger AFTER_ITEMS =
@@ -38,6 +38,12 @@ final class CheckTasks {
   private record Added(TaskSpec checks, Fields fields) {}
 
   private final Map<String, Added> byTask = new LinkedHashMap<>();
+
+  private final VersionDefaults versionDefaults;
+
+  CheckTasks(VersionDefaults versionDefaults) {
+    this.versionDefaults = versionDefaults;
+  }
 
   /** Reads the checks of a task whose other keys have been read. */
   void read(TaskSpec task, Fields fields) {
@@ -71,9 +77,14 @@ final class CheckTasks {
     byTask.put(
         task.name(),
         new Added(
-            sameLogin
-                ? added.withEnv(task.env()).withWorkdir(task.workdir()).withLimits(task.limits())
-                : added,
+            versionDefaults.applyToChecks(
+                sameLogin
+                    ? added
+                        .withEnv(task.env())
+                        .withWorkdir(task.workdir())
+                        .withLimits(task.limits())
+                    : added,
+                fields),
             fields));
   }
 

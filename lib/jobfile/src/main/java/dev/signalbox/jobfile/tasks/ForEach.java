@@ -166,7 +166,10 @@ final class ForEach {
     Set<String> names = tasks.stream().map(TaskSpec::name).collect(Collectors.toSet());
     for (TaskSpec task : tasks) {
       whole.addAll(task.get(TaskOption.TEARS_DOWN));
-      if (!task.get(TaskOption.STATE).isEmpty()) {
+      if (!task.get(TaskOption.STATE).isEmpty()
+          || task.callsInlineJob()
+          || !task.get(TaskOption.EXPORTS).isEmpty()
+          || task.get(TaskOption.SQL_REFERENCES).containsKey("each")) {
         whole.add(task.name());
       }
       for (Expression each : TaskExpressions.of(asLoop(task))) {

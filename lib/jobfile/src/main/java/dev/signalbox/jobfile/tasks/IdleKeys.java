@@ -7,6 +7,7 @@ import dev.signalbox.jobfile.keys.TaskKeys;
 import dev.signalbox.jobfile.keys.TaskKind;
 import dev.signalbox.jobfile.yaml.Fields;
 import dev.signalbox.jobfile.yaml.Problems;
+import dev.signalbox.jobfile.yaml.YamlNode;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -21,6 +22,10 @@ final class IdleKeys {
   /** Records a task's ineffective keys. Call this before applying the job's defaults. */
   void inTask(String name, TaskKind kind, Fields task, @Nullable Fields defaults) {
     kinds.add(kind);
+    if (task.holds(TaskKeys.JOB.name(), YamlNode.Mapping.class)) {
+      // The tasks of an inline job inherit the defaults too.
+      kinds.addAll(EnumSet.allOf(TaskKind.class));
+    }
     String prefix = "task " + Problems.quote(name) + ": ";
     boolean retries = task.has("retries") || (defaults != null && defaults.has("retries"));
     if (!retries && isText(task, TaskKeys.RETRY, "statement")) {

@@ -35,6 +35,8 @@ record ReferenceCheck(TaskSpec task, List<Parameter> declared) {
   private static final Pattern SETS_VARIABLE =
       Pattern.compile("(?i)\\bset\\s+variable\\b|set_config|signalbox\\.[\\w.]+\"?\\s*(=|to\\b)");
 
+  private static final String NEEDS_STRICT = " needs \"version: 2\", or strict-references: true";
+
   /** Hints for references in conditions that never have a value, and so use their default. */
   List<String> hints() {
     return inConditions(each -> each.fallback() != null);
@@ -67,6 +69,9 @@ record ReferenceCheck(TaskSpec task, List<Parameter> declared) {
     ownTexts()
         .flatMap(References::braces)
         .forEach(text -> inOwnText(text).ifPresent(problems::add));
+    References.expressions(task).stream()
+        .filter(each -> each.needsStrictReferences() && !task.get(TaskOption.STRICT_REFERENCES))
+        .forEach(each -> problems.add(each.path() + NEEDS_STRICT));
     inSql().forEach(name -> inSql(name).ifPresent(problems::add));
     References.expressions(task).forEach(each -> wrongType(each).ifPresent(problems::add));
     return problems;
@@ -101,6 +106,7 @@ record ReferenceCheck(TaskSpec task, List<Parameter> declared) {
           Optional.of(
               "${%s} has no value in the first attempt; give it a default, as in ${%s:-none}"
                   .formatted(text, found.path()));
+      case "run" -> Optional.of(found.path() + NEEDS_STRICT);
       default -> undeclaredState(found);
     };
   }
@@ -115,7 +121,7 @@ record ReferenceCheck(TaskSpec task, List<Parameter> declared) {
 
   private Optional<String> inSql(String name) {
     Expression found = Expression.parse(name).orElse(null);
-    if (found == null) {
+    if (found == null || found.needsStrictReferences()) {
       return name.equals("run.commit")
           ? Optional.empty()
           : Optional.of(name + " is not a known name");

@@ -37,6 +37,7 @@ final class TaskExpressions {
     List<Expression> all = of(task);
     boolean needed =
         !task.get(TaskOption.STATE).isEmpty()
+            || task.get(TaskOption.STRICT_REFERENCES)
             || !task.get(TaskOption.REPEAT).isNone()
             || Condition.problem(task.when().condition(), false).isPresent()
             || !all.stream().allMatch(Expression::isPlain);

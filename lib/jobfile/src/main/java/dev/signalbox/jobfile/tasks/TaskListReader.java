@@ -18,10 +18,10 @@ import dev.signalbox.jobfile.yaml.Problems;
 import dev.signalbox.jobfile.yaml.YamlNode;
 import dev.signalbox.jobfile.yaml.YamlReader;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -34,22 +34,27 @@ public final class TaskListReader {
   private final ForEach forEach;
   private final FilesReader files;
   private final TaskReader reader;
-  private final CheckTasks checks = new CheckTasks();
+  private final CheckTasks checks;
+  private final JobParams params;
+  private final VersionDefaults versionDefaults;
+  private final InlineJobs inlineJobs;
   private final Set<String> referenceHints = new LinkedHashSet<>();
 
-  /**
-   * Creates a reader for one job.
-   *
-   * @param directory the job file's directory, or empty if the job runs elsewhere
-   * @param assets the sizes of the job's assets, by path
-   */
-  public TaskListReader(Fields job, String directory, String namespace, Map<String, Long> assets) {
+  public TaskListReader(Fields job, JobContext context, JobParams params) {
+    this(job, context, params, InlineJobs.Nesting.outermost());
+  }
+
+  TaskListReader(Fields job, JobContext context, JobParams params, InlineJobs.Nesting nesting) {
     this.job = job;
+    this.params = params;
     this.problems = job.problems();
     this.graph = new GraphCheck(problems);
     this.forEach = new ForEach(problems, graph);
-    this.files = new FilesReader(problems, assets);
-    this.reader = new TaskReader(directory, namespace, graph, forEach, files);
+    this.files = new FilesReader(problems, context.assets());
+    this.reader = new TaskReader(context, nesting.defaults(), graph, forEach, files);
+    this.versionDefaults = new VersionDefaults(context, params);
+    this.inlineJobs = new InlineJobs(context, params, nesting);
+    this.checks = new CheckTasks(versionDefaults);
   }
 
   /**
@@ -58,7 +63,7 @@ public final class TaskListReader {
    * @param name of a single task that is written at the top level
    * @param mayBeEmpty whether a job without an action gets a task that does nothing
    */
-  public List<TaskSpec> read(String name, boolean mayBeEmpty, List<Parameter> declared) {
+  public List<TaskSpec> read(String name, boolean mayBeEmpty) {
     if (JobKeys.DEFAULTS.isIn(job)) {
       reader.readDefaults(job);
     }
@@ -68,9 +73,11 @@ public final class TaskListReader {
     int atMost = JobKeys.AT_MOST.get(job);
     JobRules rules = JobKeys.RULES.get(job);
     if (problems.isEmpty()) {
+      List<Parameter> declared = params.declaredFor(tasks);
       tasks =
           TaskExpressions.enable(tasks).stream()
-              .map(task -> task.with(TaskOption.JOB_AT_MOST, atMost).with(TaskOption.RULES, rules))
+              .map(task -> StrictReferences.withTypes(task, declared))
+              .map(task -> task.with(TaskOption.JOB_AT_MOST, atMost))
               .toList();
       graph.checkOutputs(tasks);
       if (rules != JobRules.V0_4) {
@@ -86,7 +93,9 @@ public final class TaskListReader {
 
   /** The keys and references that were accepted but have no effect. */
   public List<String> hints() {
-    return Stream.concat(reader.hints().stream(), referenceHints.stream()).toList();
+    return Stream.of(reader.hints(), referenceHints, versionDefaults.hints(), inlineJobs.hints())
+        .flatMap(Collection::stream)
+        .toList();
   }
 
   private List<TaskSpec> single(String name, boolean mayBeEmpty) {
@@ -96,7 +105,8 @@ public final class TaskListReader {
       // The task is named after the job, so it also gets the job's "renamed-from".
       TaskSpec own = readWithChecks(task, job.only(JobKeys.SINGLE_TASK.names()));
       return checks.addTo(
-          List.of(own.with(TaskOption.RENAMED_FROM, JobKeys.RENAMED_FROM.get(job))));
+          InlineJobs.withOutputs(
+              List.of(own.with(TaskOption.RENAMED_FROM, JobKeys.RENAMED_FROM.get(job))), job));
     }
     if (mayBeEmpty) {
       return List.of(TaskSpec.of("nothing", new Action.Script("true")));
@@ -120,7 +130,11 @@ public final class TaskListReader {
       problems.add(
           node.place(),
           ErrorCode.JOB_WRONG_TYPE,
-          "\"tasks\" must be a map of names to tasks, not " + node.kind());
+          "\"tasks\" must be a map of names to tasks, not "
+              + node.kind()
+              + (node instanceof YamlNode.Sequence
+                  ? "; write {a: {script: …}, b: {needs: a, …}}, because only \"needs\" orders tasks"
+                  : ""));
       return List.of();
     }
     if (map.entries().isEmpty() || map.entries().size() > Bounds.TASKS_MAX) {
@@ -168,12 +182,17 @@ public final class TaskListReader {
       }
     }
     graph.checkNeeds(tasks, names);
-    List<TaskSpec> all = checks.addTo(tasks);
+    List<TaskSpec> all = checks.addTo(InlineJobs.withOutputs(tasks, job));
     return problems.isEmpty() ? forEach.expand(all) : all;
   }
 
+  private TaskSpec readTask(String name, Fields fields) {
+    TaskSpec task = inlineJobs.read(reader.read(name, fields, job), fields, reader.defaults());
+    return versionDefaults.apply(task, fields, reader.defaults().keys());
+  }
+
   private TaskSpec readWithChecks(String name, Fields fields) {
-    TaskSpec task = reader.read(name, fields, job);
+    TaskSpec task = readTask(name, fields);
     checks.read(task, fields);
     return task;
   }
@@ -247,7 +266,7 @@ public final class TaskListReader {
     if (tasks.stream().anyMatch(task -> task.name().equals(key.name()))) {
       hook.report(ErrorCode.JOB_DUPLICATE, "has the name of a task; rename the task");
     }
-    TaskSpec task = reader.read(key.name(), hook, job);
+    TaskSpec task = readTask(key.name(), hook);
     if (TaskKeys.CHECKS.isIn(hook) && !(task.action() instanceof Action.Checks)) {
       TaskKeys.CHECKS.reject(hook, "must be the only action of a hook");
     }

@@ -30,6 +30,7 @@ import dev.signalbox.core.job.TriggerRule;
 import dev.signalbox.core.validation.Engines;
 import dev.signalbox.jobfile.keys.ContainerKeys;
 import dev.signalbox.jobfile.keys.CopyKeys;
+import dev.signalbox.jobfile.keys.FileVersion;
 import dev.signalbox.jobfile.keys.IdentityKeys;
 import dev.signalbox.jobfile.keys.JobKeys;
 import dev.signalbox.jobfile.keys.Key;
@@ -66,13 +67,24 @@ final class TaskReader {
   private final FilesReader files;
   private final IdleKeys idleKeys = new IdleKeys();
   private @Nullable Fields defaults;
+  private @Nullable Fields ownDefaults;
   private Map<String, String> defaultEnv = Map.of();
 
-  TaskReader(
-      String directory, String namespace, GraphCheck graph, ForEach forEach, FilesReader files) {
+  /** A job's {@code defaults}, and the variables that their {@code env} and secrets give. */
+  record Defaults(@Nullable Fields keys, Map<String, String> env) {
+    static final Defaults NONE = new Defaults(null, Map.of());
+  }
 
-    this.directory = directory;
-    this.namespace = namespace;
+  TaskReader(
+      JobContext context,
+      Defaults inherited,
+      GraphCheck graph,
+      ForEach forEach,
+      FilesReader files) {
+    this.directory = context.directory();
+    this.namespace = context.namespace();
+    this.defaults = inherited.keys();
+    this.defaultEnv = inherited.env();
     this.graph = graph;
     this.forEach = forEach;
     this.files = files;
@@ -88,15 +100,25 @@ final class TaskReader {
             fields,
             TaskKind.SQL),
         fields);
+    FileVersion.switches().forEach(key -> key.find(fields));
     if (job.problems().count() == before) {
+      ownDefaults = fields.only(TaskKeys.DEFAULTS.names());
+      defaultEnv = new LinkedHashMap<>(defaultEnv);
+      defaultEnv.putAll(variables(fields));
+      if (defaults != null) {
+        fields.addMissing(defaults, TaskKeys.DEFAULTS.names());
+      }
       defaults = fields;
-      defaultEnv = variables(fields);
     }
+  }
+
+  Defaults defaults() {
+    return new Defaults(defaults, defaultEnv);
   }
 
   /** Returns warnings about keys that have no effect. Call this after reading all tasks. */
   List<String> hints() {
-    return idleKeys.hints(defaults);
+    return idleKeys.hints(ownDefaults);
   }
 
   TaskSpec read(String name, Fields fields, Fields job) {
@@ -269,7 +291,15 @@ final class TaskReader {
     String condition = IF.get(fields);
     Optional<String> problem =
         Condition.problem(condition, false).flatMap(_ -> Condition.problem(condition, true));
-    problem.ifPresent(why -> IF.reject(fields, "is not a valid condition: " + why));
+    problem.ifPresent(
+        why ->
+            IF.reject(
+                fields,
+                "is not a valid condition: "
+                    + why
+                    + (condition.matches(".*\\b(success|failure|always)\\(\\).*")
+                        ? "; for how other tasks ended, write \"when\""
+                        : "")));
     return new Trigger(WHEN.get(fields), problem.isEmpty() ? condition : "");
   }
 

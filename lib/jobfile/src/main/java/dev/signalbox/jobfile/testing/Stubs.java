@@ -44,7 +44,7 @@ public record Stubs(Map<String, List<End>> given) {
   public static List<JobDefinition> withStartedJobs(List<JobDefinition> jobs) {
     Map<String, Map<String, String>> missing = new TreeMap<>();
     for (JobDefinition job : jobs) {
-      for (TaskSpec task : job.spec().tasks()) {
+      for (TaskSpec task : job.spec().allTasks()) {
         if (task.action() instanceof Action.JobCall call && call.isSeparate()) {
           Map<String, String> params = missing.computeIfAbsent(call.name(), _ -> new TreeMap<>());
           call.params().keySet().forEach(name -> params.put(name, ""));
@@ -67,7 +67,7 @@ public record Stubs(Map<String, List<End>> given) {
   private static List<JobDefinition> receivers(List<JobDefinition> jobs) {
     Set<String> events = new TreeSet<>();
     for (JobDefinition job : jobs) {
-      job.spec().tasks().stream()
+      job.spec().allTasks().stream()
           .flatMap(task -> task.get(TaskOption.SENDS).stream())
           .forEach(event -> events.add(inNamespaceOf(job, event)));
     }
@@ -93,7 +93,7 @@ public record Stubs(Map<String, List<End>> given) {
    * that its {@code until} condition reads. Tasks that wait for a query are unchanged.
    */
   public JobDefinition adapt(JobDefinition job) {
-    JobSpec spec = job.spec().withTasks(job.spec().tasks().stream().map(this::adapt).toList());
+    JobSpec spec = job.spec().mapTasks(this::adapt);
     return new JobDefinition(
         spec,
         job.priority(),

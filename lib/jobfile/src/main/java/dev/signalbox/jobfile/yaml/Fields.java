@@ -65,18 +65,24 @@ public final class Fields {
     fields.map = true;
     for (YamlNode.Entry entry : map.entries()) {
       String key = entry.key().text();
-      if (!known.contains(key)) {
+      Optional<String> forbidden =
+          known.contains(key) ? problems.keyRules().forbidden(entry, known) : Optional.empty();
+      if (forbidden.isPresent()) {
         fields.unknown = true;
-        String hint =
-            removed.containsKey(key) ? ": " + removed.get(key) : Problems.hint(key, known);
         problems.add(
             entry.key().place(),
             ErrorCode.JOB_UNKNOWN_KEY,
-            "unknown key "
-                + Problems.quote(key)
-                + " in "
-                + what
-                + (hint.isEmpty() ? "; valid keys are " + String.join(", ", known) : hint));
+            fields.label(key) + " " + forbidden.get());
+      } else if (!known.contains(key)) {
+        fields.unknown = true;
+        String hint =
+            removed.containsKey(key)
+                ? ": " + removed.get(key)
+                : problems.keyRules().unknown(key, known);
+        problems.add(
+            entry.key().place(),
+            ErrorCode.JOB_UNKNOWN_KEY,
+            "unknown key " + Problems.quote(key) + " in " + what + hint);
       } else if (fields.entries.putIfAbsent(key, entry) != null) {
         duplicate(problems, entry.key(), what);
       }

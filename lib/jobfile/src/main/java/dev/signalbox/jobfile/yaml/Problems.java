@@ -20,6 +20,15 @@ public final class Problems {
 
   private final List<Problem> found = new ArrayList<>();
   private int beyond;
+  private KeyRules keyRules = KeyRules.PLAIN;
+
+  public void use(KeyRules rules) {
+    keyRules = rules;
+  }
+
+  KeyRules keyRules() {
+    return keyRules;
+  }
 
   public void add(Place place, ErrorCode code, String message) {
     if (found.size() < MAX) {

@@ -39,6 +39,9 @@ public record ContainerOrder(
   /** The version for requests with file format options, which older images must not ignore. */
   private static final int VERSION_WITH_FORMAT = 4;
 
+  /** Makes an older image fail instead of taking references for plain text. */
+  private static final int VERSION_WITH_BINDINGS = 5;
+
   private static final int BYTES_MAX = 64 * 1024 * 1024;
 
   public ContainerOrder {
@@ -61,6 +64,9 @@ public record ContainerOrder(
   }
 
   private int version() {
+    if (SqlBindings.areIn(params)) {
+      return VERSION_WITH_BINDINGS;
+    }
     String copy = connection.get(CopyOrder.SETTING);
     if (copy == null) {
       return statementRetry.count() > 0 ? VERSION_WITH_RETRY : VERSION;
@@ -74,7 +80,7 @@ public record ContainerOrder(
   public static ContainerOrder fromBytes(byte[] bytes) {
     ByteReader packed = new ByteReader(bytes);
     int version = packed.u8();
-    if (version < VERSION || version > VERSION_WITH_FORMAT) {
+    if (version < VERSION || version > VERSION_WITH_BINDINGS) {
       throw new MalformedException("an order of another version: take the server's own image");
     }
     ByteReader in = Deflated.read(packed, BYTES_MAX);

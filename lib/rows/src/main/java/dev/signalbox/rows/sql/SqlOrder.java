@@ -33,6 +33,9 @@ public record SqlOrder(
 
   private static final int VERSION_WITH_FILE = 5;
 
+  /** Has the same layout, but stops a process that would take references for plain text. */
+  public static final int VERSION_WITH_BINDINGS = 6;
+
   public SqlOrder {
     params = Bounds.copy(params);
   }
@@ -67,6 +70,7 @@ public record SqlOrder(
         !programFile.isEmpty()
             ? VERSION_WITH_FILE
             : statementRetry.count() > 0 ? VERSION_WITH_RETRY : VERSION;
+    version = SqlBindings.areIn(params) ? VERSION_WITH_BINDINGS : version;
     ByteWriter out = new ByteWriter(sql.text().length() + 256);
     out.u8(version).string(sql.datasource()).string(sql.text());
     // New fields must go after these, because a SQL process of the previous release reads the
@@ -85,7 +89,7 @@ public record SqlOrder(
   public static SqlOrder fromBytes(byte[] bytes) {
     ByteReader in = new ByteReader(bytes);
     int version = in.u8();
-    if (version < VERSION || version > VERSION_WITH_FILE) {
+    if (version < VERSION || version > VERSION_WITH_BINDINGS) {
       throw new MalformedException("a SQL order of version " + version);
     }
     String datasource = in.string();
@@ -96,6 +100,6 @@ public record SqlOrder(
         in.string(),
         in.string(),
         version == VERSION ? RetryPolicy.NONE : RetryPolicy.read(in),
-        version == VERSION_WITH_FILE ? in.string() : "");
+        version >= VERSION_WITH_FILE ? in.string() : "");
   }
 }

@@ -17,6 +17,7 @@ import dev.signalbox.core.run.InputPart;
 import dev.signalbox.core.run.InputTaken;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.run.RunReport;
 import dev.signalbox.core.run.TaskRef;
 import dev.signalbox.core.run.WorkerId;
 import dev.signalbox.core.state.State;
@@ -174,6 +175,9 @@ public final class AttachedWorker {
     String ui = isProcess ? uiUrl.get() : "";
     if (!ui.isEmpty()) {
       environment.put("SIGNALBOX_RUN_URL", ui + "runs/" + run.id());
+    }
+    if (RunReport.mayReadUrl(run, task)) {
+      environment.put(RunReport.UI_VARIABLE, uiUrl.get());
     }
     JobRules rules = state.levels().rulesOf(spec);
     if (rules != JobRules.UNSET) {

@@ -56,15 +56,26 @@ final class CodeSummary {
     details.put(
         "sha256", Hashes.sha256Hex(encoded.map(submission.values().encoded()).toByteArray()));
     details.put("job", Details.withoutCredentials(job.name()));
-    details.put("tasks", Integer.toString(job.tasks().size()));
-    for (TaskSpec task : job.tasks().stream().limit(TASKS_MAX).toList()) {
-      details.put("summary." + task.name(), Details.withoutCredentials(summary(task)));
+    details.put("tasks", Integer.toString(job.allTasks().size()));
+    for (Map.Entry<String, TaskSpec> named : tasks(job, "").limit(TASKS_MAX).toList()) {
+      TaskSpec task = named.getValue();
+      details.put("summary." + named.getKey(), Details.withoutCredentials(summary(task)));
       String text = text(task.action());
       if (!text.isEmpty()) {
-        details.put("sha256." + task.name(), Hashes.sha256Hex(text.getBytes(UTF_8)));
+        details.put("sha256." + named.getKey(), Hashes.sha256Hex(text.getBytes(UTF_8)));
       }
     }
     return details;
+  }
+
+  /** The tasks by their names in a run, with those of each inline job in place of its caller. */
+  private static Stream<Map.Entry<String, TaskSpec>> tasks(JobSpec job, String prefix) {
+    return job.tasks().stream()
+        .flatMap(
+            task ->
+                task.inlineJob()
+                    .map(inline -> tasks(inline, prefix + task.name() + "."))
+                    .orElseGet(() -> Stream.of(Map.entry(prefix + task.name(), task))));
   }
 
   /** Summarizes a chunk of SQL session input: a whole statement, or part of a large one. */

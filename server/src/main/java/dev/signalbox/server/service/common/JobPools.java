@@ -17,7 +17,7 @@ public final class JobPools {
   private JobPools() {}
 
   public static List<String> of(JobSpec job) {
-    return job.tasks().stream()
+    return job.allTasks().stream()
         .map(task -> task.get(TaskOption.POOL).name())
         .filter(name -> !name.isEmpty())
         .distinct()

@@ -108,6 +108,11 @@ public final class RunMessages {
 
   /** Hides data source passwords and a literal registry login. Other secrets are references. */
   public static TaskSpec redacted(TaskSpec task) {
+    JobSpec job = task.inlineJob().orElse(null);
+    if (job != null) {
+      return task.withInlineJob(
+          job.withTasks(job.tasks().stream().map(RunMessages::redacted).toList()));
+    }
     TaskSpec shown = Datasource.map(task, SecretSeal::shown);
     String login = task.env().get(Container.LOGIN_VARIABLE);
     if (login == null || login.matches("\\$\\{secrets\\.[^}]+}")) {
@@ -223,7 +228,8 @@ public final class RunMessages {
 
   /** Which other job a task runs, if it does. */
   private static String job(Run run, int index) {
-    if (!(run.taskSpec(index).action() instanceof Action.JobCall job)) {
+    if (!(run.taskSpec(index).action() instanceof Action.JobCall job)
+        || run.taskSpec(index).callsInlineJob()) {
       return "";
     }
     return (job.isSeparate() ? "starts " : "runs ")

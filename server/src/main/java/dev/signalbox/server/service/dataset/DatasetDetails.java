@@ -33,7 +33,7 @@ record DatasetDetails(Caller caller, ReplicatedState replica) {
     Lineage lineage = replica.state().lineage();
     return lineage.jobsOf(name, DatasetEdge.Kind.PRODUCES).stream()
         .flatMap(job -> lineage.jobs().get(job).stream())
-        .flatMap(job -> job.spec().tasks().stream())
+        .flatMap(job -> job.spec().allTasks().stream())
         .flatMap(
             task ->
                 Stream.ofNullable(

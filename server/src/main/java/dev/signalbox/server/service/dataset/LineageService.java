@@ -249,7 +249,9 @@ public record LineageService(RunFinder runs) {
         expected.addAll(
             DatasetEdge.of(
                 TaskDatasets.job(run, task), "", DatasetUse.of(run.taskSpec(task)), true));
-        if (run.taskSpec(task).action() instanceof Action.JobCall nested) {
+        if (run.taskSpec(task).callsInlineJob()) {
+          run.taskSpec(task).inlineJob().ifPresent(job -> expected.addAll(DatasetEdge.of(job)));
+        } else if (run.taskSpec(task).action() instanceof Action.JobCall nested) {
           lineage.ofJob(nested.name()).forEach(expected::add);
         }
       }

@@ -76,7 +76,7 @@ final class TableEdges {
     Set<Edge> edges = new LinkedHashSet<>();
     outputs.forEach(output -> reported(output).forEach(input -> edges.add(feeds(input, output))));
     lineage.jobs().get(job).stream()
-        .flatMap(each -> each.spec().tasks().stream())
+        .flatMap(each -> each.spec().allTasks().stream())
         .forEach(task -> addTask(job, task, edges));
     edges.removeIf(edge -> edge.source().equals(edge.target()));
     Set<Node> fed = edges.stream().map(Edge::target).collect(Collectors.toSet());

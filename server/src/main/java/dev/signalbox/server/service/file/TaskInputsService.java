@@ -20,6 +20,7 @@ import dev.signalbox.server.rpc.Caller;
 import dev.signalbox.server.rpc.OperationTable;
 import dev.signalbox.server.rpc.ServiceException;
 import dev.signalbox.worker.engine.AttemptOrder;
+import dev.signalbox.worker.engine.StrictShell;
 import dev.signalbox.worker.python.RunnerScript;
 import java.nio.file.Path;
 import java.util.List;
@@ -55,7 +56,7 @@ record TaskInputsService(FileService files) {
 
   private static TaskInputs.Builder inputs(Run run, int task) throws ExpressionException {
     Resolver resolver = run.resolver(task);
-    TaskSpec spec = resolver.task(run.taskSpec(task));
+    TaskSpec spec = StrictShell.apply(resolver.task(run.taskSpec(task)));
     RunnerCall call =
         RunnerScript.call(spec, resolver, run.taskSpec(task), List.of())
             .orElseThrow(() -> notAProgram(spec));

@@ -141,7 +141,7 @@ public record BackfillService(ReplicatedState replica, JobService jobs, RunHisto
   }
 
   private List<String> statefulTasks(RegisteredJob job) {
-    return job.spec().tasks().stream()
+    return job.spec().allTasks().stream()
         .filter(_ -> job.rules().limit(replica.levels().active()).has(Feature.RECOVERY))
         .filter(task -> !task.get(TaskOption.STATE).isEmpty())
         .map(TaskSpec::name)

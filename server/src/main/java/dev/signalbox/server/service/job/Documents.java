@@ -79,7 +79,9 @@ public final class Documents {
                       "document.assetArchive", "list its paths under \"assets\" in the job")));
       case Good good ->
           new Good(
-              from.prepared(pinned(accepted(good.spec(), from), document, rules.pinning())),
+              from.prepared(
+                  good.spec()
+                      .mapJobs(job -> pinned(accepted(job, from), document, rules.pinning()))),
               good.priority(),
               good.schedule(),
               good.alerts(),
@@ -92,7 +94,7 @@ public final class Documents {
   static JobDefinition definition(JobDocument document, Submitter from) {
     Good good = read(document, from);
     List<Problem> problems = new ArrayList<>();
-    for (TaskSpec task : good.spec().tasks()) {
+    for (TaskSpec task : good.spec().allTasks()) {
       if (Datasource.all(task).anyMatch(SecretSeal::isSealed)) {
         problems.add(
             new Problem(
@@ -161,7 +163,7 @@ public final class Documents {
 
   /** Whether a job uses tables, but was registered before the cluster recorded table lineage. */
   static boolean lacksTables(JobSpec job, Submitter from) {
-    return job.tasks().stream().allMatch(task -> task.get(TaskOption.TABLES).isNone())
+    return job.allTasks().stream().allMatch(task -> task.get(TaskOption.TABLES).isNone())
         && !withTables(job, from).equals(job);
   }
 

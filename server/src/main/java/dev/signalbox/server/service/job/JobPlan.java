@@ -150,7 +150,7 @@ final class JobPlan {
           Roles.requireDatasets(caller, DatasetEdge.of(job.spec()));
           Roles.requireDatasets(caller, DatasetEdge.of(name, job.schedule().datasets()));
           Roles.requireNestedJobs(caller, use, job.spec(), this::nestedJobsAfterwards);
-          job.spec().tasks().stream()
+          job.spec().allTasks().stream()
               .flatMap(task -> DbtState.jobOf(job.spec(), task).stream())
               .forEach(other -> Roles.require(caller, Role.VIEWER, other));
           for (String other : job.schedule().after().jobs()) {
@@ -281,8 +281,8 @@ final class JobPlan {
   /** Rejects a job that passes invalid parameters to other jobs, because its runs would fail. */
   private void rejectWrongParams(JobSpec job) {
     int tasks = 0;
-    for (TaskSpec task : job.tasks()) {
-      if (task.action() instanceof Action.JobCall call) {
+    for (TaskSpec task : job.allTasks()) {
+      if (task.action() instanceof Action.JobCall call && !task.callsInlineJob()) {
         Optional<JobSpec> other = afterwards(call.name());
         tasks += other.map(spec -> spec.tasks().size()).orElse(0);
         if (tasks > Bounds.TASKS_MAX) {

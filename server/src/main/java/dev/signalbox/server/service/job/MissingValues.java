@@ -24,7 +24,7 @@ final class MissingValues {
 
   void addTasks(String job, JobSpec spec) {
     addVariables(job, Variables.expected(spec));
-    spec.tasks().stream()
+    spec.allTasks().stream()
         .flatMap(task -> SecretReferences.names(task).stream())
         .map(name -> FullName.in(FullName.namespace(job), name))
         .filter(name -> values.get(SharedValue.Kind.SECRET, name).isEmpty())

@@ -78,7 +78,7 @@ public record Pinning(boolean networked, DefaultEngines engines, DataSources sou
   }
 
   Optional<String> warning(JobSpec job) {
-    return job.tasks().stream()
+    return job.allTasks().stream()
         .filter(task -> networked && opensDatabaseFile(task))
         .flatMap(task -> warning(job, task).stream())
         .findFirst();

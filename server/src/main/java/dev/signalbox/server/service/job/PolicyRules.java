@@ -43,7 +43,7 @@ public final class PolicyRules {
     if (policy.isUnrestricted()) {
       return;
     }
-    for (TaskSpec task : engines.applyTo(job, 0).tasks()) {
+    for (TaskSpec task : job.mapJobs(each -> engines.applyTo(each, 0)).allTasks()) {
       // Skip the tasks of nested jobs, which may belong to another namespace.
       Optional<String> problem =
           task.parent().isEmpty()

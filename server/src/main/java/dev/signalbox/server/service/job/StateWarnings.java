@@ -74,8 +74,10 @@ record StateWarnings(
     Deque<JobSpec> open = new ArrayDeque<>(List.of(job));
     while (!open.isEmpty()) {
       JobSpec each = open.remove();
-      for (TaskSpec task : each.tasks()) {
-        if (task.action() instanceof Action.NestedJob nested && seen.add(nested.name())) {
+      for (TaskSpec task : each.allTasks()) {
+        if (task.action() instanceof Action.NestedJob nested
+            && !task.callsInlineJob()
+            && seen.add(nested.name())) {
           afterwards.apply(nested.name()).ifPresent(open::add);
         } else if (!each.name().equals(job.name())
             && hasState(task)
@@ -103,7 +105,7 @@ record StateWarnings(
     String name = job.spec().name();
     if (job.directory().isEmpty()
         || (job.schedule().isNone()
-            && job.spec().tasks().stream().noneMatch(StateWarnings::hasState))) {
+            && job.spec().allTasks().stream().noneMatch(StateWarnings::hasState))) {
       return Optional.empty();
     }
     return now.all().stream()

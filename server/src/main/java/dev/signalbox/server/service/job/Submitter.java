@@ -66,7 +66,7 @@ public record Submitter(Caller caller, SubmissionRules rules, BlobPermits permit
     JobSpec storable =
         job.withTasks(
             job.tasks().stream().map(task -> task.storableAt(state.levels().active())).toList());
-    JobSpec whole = rules.withChains(storable, valuesFor(job.name()));
+    JobSpec whole = storable.mapJobs(each -> rules.withChains(each, valuesFor(job.name())));
     // An ad hoc run works on the same data as the registered job of its name. If that job keeps the
     // behavior from before feature level 5, this run must keep it too.
     return state.jobs().get(job.name()).filter(RegisteredJob::predatesLevel5).isPresent()

@@ -10,6 +10,7 @@ import dev.signalbox.core.auth.Role;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.run.StateKey;
@@ -154,8 +155,12 @@ public record TaskStateService(ReplicatedState replica, Proposals proposals) {
 
   /** The initial values of a task, which may be a loop's item or belong to a nested job. */
   private Map<String, String> declared(String job, String name, boolean keyed) {
+    return declared(tasks(job), name, keyed);
+  }
+
+  private Map<String, String> declared(List<TaskSpec> tasks, String name, boolean keyed) {
     Map<String, String> initial = new TreeMap<>();
-    for (TaskSpec task : tasks(job)) {
+    for (TaskSpec task : tasks) {
       boolean loop = !task.fanOut().isNone() && !task.isRound();
       Map<String, String> own =
           task.get(TaskOption.STATE_KEY).isEmpty() == keyed ? Map.of() : task.get(TaskOption.STATE);
@@ -169,7 +174,12 @@ public record TaskStateService(ReplicatedState replica, Proposals proposals) {
       if (task.action() instanceof Action.JobCall nested) {
         if (!nested.isSeparate() && (!loop || rest.contains("."))) {
           initial.putAll(
-              declared(nested.name(), loop ? rest.substring(rest.indexOf('.') + 1) : rest, keyed));
+              declared(
+                  task.inlineJob()
+                      .<List<TaskSpec>>map(JobSpec::tasks)
+                      .orElseGet(() -> tasks(nested.name())),
+                  loop ? rest.substring(rest.indexOf('.') + 1) : rest,
+                  keyed));
         }
       } else if (task.fanOut().items().contains(rest)
           || // If the loop's items are known only at run time, accept any suffix as an item, except

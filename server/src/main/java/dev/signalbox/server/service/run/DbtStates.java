@@ -28,10 +28,9 @@ record DbtStates(RunFinder runs, Caller caller) {
   /** Adds the dbt state to tasks that lack it. A retry keeps that of its original run. */
   Submission addTo(Submission submission) {
     JobSpec job = submission.spec();
-    return job.tasks().stream().noneMatch(task -> lacksState(job, task))
+    return job.allTasks().stream().noneMatch(task -> lacksState(job, task))
         ? submission
-        : submission.withSpec(
-            job.withTasks(job.tasks().stream().map(task -> withState(job, task)).toList()));
+        : submission.withSpec(job.mapTasks(task -> withState(job, task)));
   }
 
   private static boolean lacksState(JobSpec job, TaskSpec task) {

@@ -307,7 +307,9 @@ final class Retries {
     return run.spec().tasks().stream()
         .flatMap(
             task ->
-                task.action() instanceof Action.NestedJob nested && nested.begun()
+                task.action() instanceof Action.NestedJob nested
+                        && nested.begun()
+                        && !task.callsInlineJob()
                     ? Stream.of(nested)
                     : Stream.empty())
         .filter(

@@ -245,7 +245,7 @@ public final class SubmitService {
       Roles.requireDatasets(caller, DatasetEdge.of(job));
     }
     if (submission.origin().version() == 0
-        && job.tasks().stream().anyMatch(task -> !task.get(TaskOption.SETS_VARS).isEmpty())) {
+        && job.allTasks().stream().anyMatch(task -> !task.get(TaskOption.SETS_VARS).isEmpty())) {
       // Only for an ad hoc job (version 0). A registered job was checked at registration.
       Roles.require(caller, Role.EDITOR, job.name());
     }

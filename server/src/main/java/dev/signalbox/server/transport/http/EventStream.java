@@ -32,7 +32,7 @@ final class EventStream {
 
   /**
    * Sends all pages until the run ends. An error before the first page is an HTTP error, and a
-   * later one is an event. A reconnecting ({@code resumed}) client that has everything is told to
+   * later one is an event. A reconnecting ({@code resumed}) client that has everything is asked to
    * stop.
    */
   void send(Exchange response, Following following, PrintedPage printed, boolean resumed)

@@ -318,7 +318,10 @@ public abstract class ArgoContract {
       String script =
           """
     cd "$1"; export SIGNALBOX_SERVER=$2
-    for job in pipeline hello; do echo "defaults: {datasource: 'duckdb:$job.db'}" >>$job.yaml; done
+    for job in pipeline hello; do
+      echo "shared-directory: true" >>$job.yaml
+      echo "defaults: {datasource: 'duckdb:$job.db'}" >>$job.yaml
+    done
     for queue in here default; do
       "$0" run --queue $queue --datasource duckdb:weather.db weather.sql >$queue.1 &
       "$0" run --queue $queue -p who=you hello.yaml >$queue.2 &

@@ -88,6 +88,7 @@ class DocumentedJobsRunTest {
   void aJobRunsWithinAnother() throws Exception {
     Path jobs = Files.createDirectory(temp.resolve("jobs"));
     String text = Files.readString(Launcher.root().resolve("docs/guides/jobs.md"));
+    text += Files.readString(Launcher.root().resolve("docs/guides/groups.md"));
     for (MatchResult job : JOB.matcher(text).results().toList()) {
       Matcher file = FILE.matcher(job.group(1));
       assertThat(file.lookingAt()).isTrue();

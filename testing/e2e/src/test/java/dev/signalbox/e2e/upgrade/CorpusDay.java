@@ -7,7 +7,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.signalbox.e2e.support.Await;
 import java.io.IOException;
 import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,6 +42,11 @@ final class CorpusDay {
   void first() throws Exception {
     server.post("secrets", Map.of("name", "token", "value", CorpusServer.SECRET));
     server.post("pools", Map.of("name", "database", "slots", 2));
+    applyAll();
+    play(1);
+  }
+
+  void applyAll() throws Exception {
     List<String> rejections = new ArrayList<>();
     for (CorpusJob job : jobs) {
       HttpResponse<String> response = apply(job, job.text());
@@ -51,7 +55,6 @@ final class CorpusDay {
       }
     }
     assertThat(rejections).isEmpty();
-    play(1);
   }
 
   Map<String, String> second() throws Exception {
@@ -114,12 +117,8 @@ final class CorpusDay {
   }
 
   private HttpResponse<String> apply(CorpusJob job, String text) throws Exception {
-    Map<String, byte[]> files = new TreeMap<>();
-    for (var file : job.document().path("x-files").properties()) {
-      files.put(file.getKey(), file.getValue().asText().getBytes(StandardCharsets.UTF_8));
-    }
     return server.tryPost(
-        "jobs:apply", Map.of("documents", List.of(Map.of("text", text, "assets", files))));
+        "jobs:apply", Map.of("documents", List.of(Map.of("text", text, "assets", job.files()))));
   }
 
   private static String outcome(HttpResponse<String> response) throws IOException {

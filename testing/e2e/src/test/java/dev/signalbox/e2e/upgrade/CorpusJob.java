@@ -4,13 +4,18 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import dev.signalbox.e2e.support.Launcher;
+import dev.signalbox.jobfile.AssetSource;
+import dev.signalbox.jobfile.JobUpgrade;
 import java.io.IOException;
 import java.lang.module.ModuleDescriptor.Version;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
@@ -55,6 +60,21 @@ record CorpusJob(String text, JsonNode document) {
 
   String path() {
     return "jobs/" + name().replace("/", "%2F");
+  }
+
+  /** The assets that are sent beside the job file. */
+  Map<String, byte[]> files() {
+    Map<String, byte[]> files = new TreeMap<>();
+    for (var file : document.path("x-files").properties()) {
+      files.put(file.getKey(), file.getValue().asText().getBytes(StandardCharsets.UTF_8));
+    }
+    return files;
+  }
+
+  /** This job after {@code job upgrade}. JobUpgradeTest lists those that stay unchanged. */
+  CorpusJob upgraded() {
+    return new CorpusJob(
+        JobUpgrade.of(text, "job", "/jobs", () -> AssetSource.of(files())).text(), document);
   }
 
   JsonNode steps(int day) {

@@ -1,6 +1,7 @@
 package dev.signalbox.e2e.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.signalbox.e2e.support.Launcher;
@@ -17,6 +18,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -66,21 +68,40 @@ class JobCorpusTest {
   @MethodSource("releases")
   @Timeout(600)
   void oldJobsDoWhatTheirReleaseDid(String release, @TempDir Path temp) throws Exception {
-    Path file = CorpusJob.CORPUS.resolve(release).resolve("day-2.txt");
     if (release.equals(RECORD)) {
       saveFirstDay(release, Files.createDirectory(temp.resolve("first")));
       List<String> lines = new ArrayList<>();
-      secondDay(release, temp, Map.of()).forEach((key, value) -> lines.add(key + " = " + value));
-      Files.write(file, lines);
+      secondDay(release, temp, Map.of(), CorpusJob.of(release))
+          .forEach((key, value) -> lines.add(key + " = " + value));
+      Files.write(recording(release), lines);
       return;
     }
+    assertRecordedResults(release, temp, CorpusJob.of(release));
+  }
+
+  @Test
+  @Tag("exhaustive")
+  @Timeout(600)
+  void jobsDoTheSameInVersion2(@TempDir Path temp) throws Exception {
+    assumeTrue(LAUNCHER.equals(Launcher.path()), "signalbox.corpus.launcher names another build");
+    String latest =
+        releases().stream().reduce((a, b) -> CorpusJob.isAfter(a, b) ? a : b).orElseThrow();
+    List<CorpusJob> jobs = CorpusJob.of(latest).stream().map(CorpusJob::upgraded).toList();
+    assertThat(jobs)
+        .filteredOn(job -> job.text().contains("version: 2\n"))
+        .hasSizeGreaterThan(jobs.size() / 2);
+    assertRecordedResults(latest, temp, jobs);
+  }
+
+  private void assertRecordedResults(String release, Path temp, List<CorpusJob> jobs)
+      throws Exception {
     Map<String, String> expected = new TreeMap<>();
-    for (String line : Files.readAllLines(file)) {
+    for (String line : Files.readAllLines(recording(release))) {
       String[] parts = line.split(" = ?", 2);
       expected.put(parts[0], parts[1]);
     }
     correct(release, expected);
-    List<String> differences = differences(expected, secondDay(release, temp, expected));
+    List<String> differences = differences(expected, secondDay(release, temp, expected, jobs));
     assertThat(differences)
         .withFailMessage(
             "Jobs of %s have other results:%n%s", release, String.join("", differences))
@@ -92,7 +113,7 @@ class JobCorpusTest {
     Path file = CorpusJob.CORPUS.resolve("corrections.yaml");
     for (JsonNode correction : CorpusJob.YAML.readTree(file.toFile())) {
       String corrected = correction.path("release").asText();
-      assertThat(CorpusJob.CORPUS.resolve(corrected).resolve("day-2.txt")).exists();
+      assertThat(recording(corrected)).exists();
       assertThat(correction.path("reason").asText()).isNotBlank();
       assertThat(correction.path("results").size()).isPositive();
       if (corrected.equals(release)) {
@@ -145,15 +166,24 @@ class JobCorpusTest {
   }
 
   private Map<String, String> secondDay(
-      String release, Path directory, Map<String, String> recorded) throws Exception {
+      String release, Path directory, Map<String, String> recorded, List<CorpusJob> jobs)
+      throws Exception {
     ReleaseData.unpack(archive(release), directory);
     databases().restore(directory);
     Map<String, String> results = new TreeMap<>();
     try (var server = new CorpusServer(LAUNCHER, directory, databases())) {
-      results.putAll(new CorpusDay(server, CorpusJob.of(release), recorded).second());
+      var day = new CorpusDay(server, jobs, recorded);
+      if (!jobs.equals(CorpusJob.of(release))) {
+        day.applyAll();
+      }
+      results.putAll(day.second());
     }
     results.putAll(databases().tables(directory));
     return results;
+  }
+
+  private static Path recording(String release) {
+    return CorpusJob.CORPUS.resolve(release).resolve("day-2.txt");
   }
 
   private static Path archive(String release) {

@@ -69,6 +69,8 @@ public final class SqlEngine extends SupervisedEngine {
     private Map<String, String> env(TaskSpec task, long outputBytesMax, long fileBytes) {
       long bytes = AttemptResources.sqlEngineBytes(task, memoryBytesMax);
       Map<String, String> all = new TreeMap<>(env);
+      // This variable prevents reuse of an older release's process, which lacks newer features.
+      all.put("SIGNALBOX_SQL_ORDERS", Integer.toString(SqlOrder.VERSION_WITH_BINDINGS));
       all.put(
           "SIGNALBOX_SQL_OPTS",
           "-Dsignalbox.sql.memory="

@@ -1,0 +1,146 @@
+package dev.signalbox.jobfile.tasks;
+
+import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.Shells;
+import dev.signalbox.core.job.TaskOption;
+import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.jobfile.keys.FileVersion;
+import dev.signalbox.jobfile.keys.Key;
+import dev.signalbox.jobfile.keys.TaskKeys;
+import dev.signalbox.jobfile.yaml.Fields;
+import dev.signalbox.jobfile.yaml.Problems;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies the task keys whose default depends on the file's version, and warns where the default of
+ * version 1 is a hazard. An option is set only where it has an effect, so that {@code job upgrade}
+ * can compare jobs.
+ */
+final class VersionDefaults {
+  /** Matches a script that may run more than one command. */
+  private static final Pattern COMPOUND = Pattern.compile("[\\n;|&`(]|^(\\.|source|eval)\\s");
+
+  private static final Pattern COMMENTS = Pattern.compile("(?m)^\\s*#.*|\\\\\\n");
+  private static final Pattern QUOTED = Pattern.compile("'[^']*+'|\"[^\"]*+\"|\\|\\|");
+  private static final Pattern SETS_ERREXIT = Pattern.compile("(\\bset|^#!.*)\\s+-[a-z]*e|errexit");
+
+  /** Matches a line with {@code &&} that is neither a test nor the last line. */
+  private static final Pattern AND_LIST =
+      Pattern.compile(
+          "(?m)^\\h*+(?!\\[|(test|if|elif|while|until|grep|mkdir)\\b|.*\\|\\|).*&&.*\\S\\h*\\n");
+
+  /** Commands whose failure is too unlikely to warn about. */
+  private static final Pattern HARMLESS =
+      Pattern.compile(
+          "\\s*((echo|printf|sleep|export|set|trap|true|seq)\\b.*|\\w+=[^(`\\s]*)?\\s*");
+
+  private final FileVersion version;
+  private final StrictReferences references;
+  private final Map<Key<?, ?>, String> hints = new LinkedHashMap<>();
+
+  VersionDefaults(JobContext context, JobParams params) {
+    version = context.version();
+    references = new StrictReferences(context, params.names());
+  }
+
+  Collection<String> hints() {
+    return hints.values();
+  }
+
+  TaskSpec apply(TaskSpec plain, Fields fields, @Nullable Fields defaults) {
+    boolean stops = version.isOn(TaskKeys.STOP_ON_ERROR, fields);
+    boolean accumulates = version.isOn(TaskKeys.ACCUMULATES, fields);
+    boolean typed = version.isOn(TaskKeys.TYPED_VALUES, fields);
+    TaskSpec task =
+        plain.with(
+            TaskOption.TYPED_VALUES,
+            typed
+                && (!plain.fanOut().over().isEmpty()
+                    || (TaskKeys.SQL.isIn(fields) && references.mayContain(plain, "values."))));
+    if (task.action() instanceof Action.Script(String text) && Shells.isShellScript(text)) {
+      task = task.with(TaskOption.STOP_ON_ERROR, stops && COMPOUND.matcher(text.strip()).find());
+      if (ignoresFailures(text)) {
+        warn(
+            TaskKeys.STOP_ON_ERROR,
+            task,
+            fields,
+            "the script continues after a failed command, without set -e -o pipefail");
+      }
+    }
+    if (!task.get(TaskOption.REPEAT).isNone()
+        && task.action() instanceof Action.Program
+        && !TaskKeys.WAIT_FOR.isIn(fields)) {
+      task = task.with(TaskOption.ACCUMULATES, accumulates);
+      if (!task.files().artifacts().isEmpty()) {
+        warn(
+            TaskKeys.ACCUMULATES,
+            task,
+            fields,
+            "\"repeat\" passes on only the artifacts of its last repetition");
+      }
+    }
+    if (stops) {
+      warnOfUncheckedCommands(task);
+    }
+    return version.isOn(TaskKeys.STRICT_REFERENCES, fields)
+        ? references.apply(task, fields, defaults)
+        : task;
+  }
+
+  /** Applies {@code strict-references} to the task that runs another's checks. */
+  TaskSpec applyToChecks(TaskSpec checks, Fields fields) {
+    return version.isOn(TaskKeys.STRICT_REFERENCES, fields) ? references.record(checks) : checks;
+  }
+
+  /**
+   * Finds the two common places in which a shell ignores a failure despite {@code stop-on-error}.
+   */
+  private void warnOfUncheckedCommands(TaskSpec task) {
+    String subject = "task " + Problems.quote(task.name()) + ": ";
+    if (task.action() instanceof Action.Script(String text)
+        && task.get(TaskOption.STOP_ON_ERROR)
+        && AND_LIST
+            .matcher(
+                COMMENTS
+                    .matcher(text)
+                    .replaceAll("")
+                    .replaceAll("'[^']*+'|\"[^\"]*+\"", "")
+                    .strip())
+            .find()) {
+      hints.putIfAbsent(
+          TaskKeys.SCRIPT,
+          subject
+              + "a shell continues after a command that fails before &&; put each command on its own line");
+    } else if (task.action() instanceof Action.Command(List<String> argv)
+        && argv.size() > 2
+        && (argv.get(0) + " " + argv.get(1)).matches("(.*/)?(ba)?sh -c")
+        && ignoresFailures(argv.get(2))) {
+      hints.putIfAbsent(
+          TaskKeys.COMMAND,
+          subject + "sh -c continues after a failed command; write \"script\" instead");
+    }
+  }
+
+  private static boolean ignoresFailures(String script) {
+    String code = QUOTED.matcher(COMMENTS.matcher(script).replaceAll("")).replaceAll("").strip();
+    boolean stops = SETS_ERREXIT.matcher(script).find();
+    List<String> commands = List.of(code.split("(?<=[\\n;|])", -1));
+    return commands.subList(0, commands.size() - 1).stream()
+        .filter(command -> command.endsWith("|") ? !script.contains("pipefail") : !stops)
+        .anyMatch(command -> !HARMLESS.matcher(command).matches());
+  }
+
+  private void warn(Key<TaskSpec, Boolean> key, TaskSpec task, Fields fields, String hazard) {
+    if (version.hasOldDefault(key, fields)) {
+      hints.putIfAbsent(
+          key,
+          "task %s: %s; add \"version: 2\", or set %s"
+              .formatted(Problems.quote(task.name()), hazard, key));
+    }
+  }
+}

@@ -1,0 +1,57 @@
+package dev.signalbox.worker.session;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.TaskOption;
+import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.run.Outcome;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class FailureAdviceTest {
+  private static final TaskSpec TASK = TaskSpec.of("a", new Action.Script("x"));
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiterString = "=>",
+      textBlock =
+          """
+          cat: data.csv: No such file or directory => data.csv
+          /data/attempt/script: 1: ./load.sh: not found => load.sh
+          sh: 0: cannot open bin/load.sh: No such file => bin/load.sh
+          python3: can't open file '/data/attempt/work/etl.py': [Errno 2] No such file or directory => etl.py
+          FileNotFoundError: [Errno 2] No such file or directory: 'in/a.json' => in/a.json
+          IO Error: No files found that match the pattern "in/*.csv" => in/*.csv
+          """)
+  void aTaskWithItsOwnDirectoryIsToldHowToSendAMissingFile(String error, String file) {
+    Outcome failed = Outcome.exited(1).because(error);
+    assertThat(FailureAdvice.of(TASK).addTo(failed).message())
+        .contains(error, "assets: [" + file + "]");
+    assertThat(FailureAdvice.of(TASK.withWorkdir("/jobs")).addTo(failed)).isEqualTo(failed);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiterString = "=>",
+      textBlock =
+          """
+          1 => cat: /srv/data.csv: No such file or directory
+          1 => data.csv has 3 invalid rows
+          127 => sh: 1: psql: not found
+          0 => cat: data.csv: No such file or directory
+          141 => ''
+          """)
+  void otherOutcomesAreUnchanged(int code, String error) {
+    Outcome outcome = Outcome.exited(code).because(error);
+    assertThat(FailureAdvice.of(TASK).addTo(outcome)).isEqualTo(outcome);
+  }
+
+  @Test
+  void aBrokenPipeThatStopsAScriptIsExplained() {
+    var advice = FailureAdvice.of(TASK.with(TaskOption.STOP_ON_ERROR, true));
+    assertThat(advice.addTo(Outcome.exited(141)).message())
+        .contains("exit code 141", "closed its pipe early");
+  }
+}
