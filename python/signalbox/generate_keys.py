@@ -16,6 +16,7 @@ SCALARS = {"string": "str", "integer": "int", "number": "float", "boolean": "boo
 RESULTS = ("needs", "tears-down", "artifacts-from", "if", "for-each")
 HEAD = '''"""The keys of a job file. generate_keys.py writes this file from the job file's schema."""
 
+# Exempt from file-length: it is generated.
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
@@ -46,7 +47,8 @@ def python_type(schema: dict[str, Any]) -> str:
     if kind == "object":
         if "properties" in schema:
             return "Mapping[str, str | float]"  # The amounts of resources have different units.
-        return f"Mapping[str, {python_type(schema['additionalProperties'])}]"
+        values = schema.get("additionalProperties")
+        return f"Mapping[str, {python_type(values) if values else 'object'}]"
     if isinstance(kind, list):
         # A value of any type can become text.
         return "object" if "boolean" in kind else " | ".join(SCALARS[each] for each in kind)
@@ -89,7 +91,8 @@ def source(schema: dict[str, Any]) -> str:
     types = [key for key, each in tables["task"].items() if "x-outputs" in each]
     options = {key: each for key, each in tables["task"].items() if key not in (*ACTIONS, *types)}
     options["name"] = {"type": "string"}
-    own = ("params", "for-each", "into", "setup", "parallel", "retry", "wait", "separate")
+    own = ["params", "for-each", "into", "setup", "parallel", "retry", "retry-scope"]
+    own += ["stop-on-error", "wait", "separate"]
     text = HEAD
     text += "".join(typed_dict(class_name(name), tables[name]) for name in tables if name != "task")
     beyond_hook = {key: each for key, each in tables["task"].items() if key not in tables["hook"]}

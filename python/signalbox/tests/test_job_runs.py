@@ -44,11 +44,17 @@ def project(tmp_path, server):
     return Project(tmp_path, server)
 
 
+@pytest.fixture(params=[1, 2])
+def each_version(project, request):
+    if request.param == 2:
+        project.write("pyproject.toml", "[tool.signalbox]\njob-version = 2\n")
+
+
 def assert_succeeded(tasks, project):
     assert {each["state"] for each in tasks.values()} == {"SUCCEEDED"}, project.log
 
 
-def test_tables_pass_between_libraries_and_sql(project):
+def test_tables_pass_between_libraries_and_sql(project, each_version):
     project.write(
         "frames.py",
         """
@@ -137,7 +143,7 @@ def test_a_value_arrives_as_it_was_returned(project):
     assert_succeeded(project.run("values.py", "values"), project)
 
 
-def test_a_server_gives_tasks_what_a_test_gives_them(project):
+def test_a_server_gives_tasks_what_a_test_gives_them(project, each_version):
     project.write(
         "alike.py",
         """
@@ -172,6 +178,30 @@ def test_a_server_gives_tasks_what_a_test_gives_them(project):
 
     assert_succeeded(project.run("alike.py", "alike"), project)
     subprocess.run([sys.executable, "alike.py"], cwd=project.directory, check=True)
+
+
+def test_version_2_binds_values_in_sql_and_tells_a_hook_what_failed(project):
+    project.write(
+        "bound.py",
+        """
+        from functools import partial
+        from signalbox import job, task
+
+        @task
+        def shops() -> list[str]: return ["it's", "a, b"]
+        @task
+        def check(found: bool, nothing: int | None): assert (found, nothing) == (True, None)
+        @task
+        def notify(failed: list[str]): print("notified of", failed)
+        @job(version=2, hooks={"on_failure": partial(notify, "${run.failed}")})
+        def bound(shop: str = "it's"):
+            row = task.sql(f'select {shop} in {shops()} "values.found", null "values.nothing"')
+            task.script("false; true", needs=check(row.found, row.nothing))
+        """,
+    )
+
+    project.run("bound.py", "bound")
+    assert "notified of ['script']" in project.log
 
 
 def test_yaml_tasks_pass_tables_too(project):

@@ -8,6 +8,7 @@ import json
 import os
 import re
 import sys
+from pathlib import Path
 from typing import Any
 
 from signalbox import _exchange, _flow, _graph
@@ -20,13 +21,14 @@ _UNPRINTABLE = re.compile("[\x7f-\x9f\u2028\u2029\ufeff\ufffe\uffff\ud800-\udfff
 def compile_file(path: str, is_project: bool) -> list[dict[str, object]]:
     """For each job its name, its text, and the Python line of each line of that text."""
     file = os.path.abspath(path)
+    version = _graph.project_version(Path())
     jobs: list[_flow.Job[..., Any]] = []
     _flow.defined = jobs
     try:
         _import(file)
     finally:
         _flow.defined = None
-    return [_compile(job, file, is_project) for job in jobs]
+    return [_compile(job, file, is_project, version) for job in jobs]
 
 
 def _import(file: str) -> None:
@@ -46,7 +48,9 @@ def _import(file: str) -> None:
     spec.loader.exec_module(module)
 
 
-def _compile(job: _flow.Job[..., Any], file: str, is_project: bool) -> dict[str, object]:
+def _compile(
+    job: _flow.Job[..., Any], file: str, is_project: bool, version: int
+) -> dict[str, object]:
     directory = os.path.dirname(file)
     assets = job.keys.get("assets")
     root = os.getcwd() if is_project else directory
@@ -58,10 +62,12 @@ def _compile(job: _flow.Job[..., Any], file: str, is_project: bool) -> dict[str,
         located.append(task)
         return _graph.target(task, root)
 
-    tracer = _graph.Tracer(job, locate, file)
+    tracer = _graph.Tracer(job, locate, version, file)
     document = tracer.document()
     tasks = document.pop("tasks", {})
-    if assets is None and located:
+    # In a directory of its own, a task of any kind sees only the files that are sent.
+    isolated = not document.get("shared-directory", tracer.version == 1)
+    if assets is None and (located or (is_project and isolated)):
         files = {"paths": ["."], "exclude": _EXCLUDED} if is_project else {"paths": _modules(root)}
         document["assets"] = {"root": os.path.relpath(root, directory), **files}
     code = _exchange.undecorated(job).__code__

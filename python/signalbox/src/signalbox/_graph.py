@@ -7,10 +7,12 @@ import functools
 import inspect
 import operator
 import os
+import re
 import sys
 import typing
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
+from pathlib import Path
 from typing import Any
 
 from signalbox import _exchange, _flow, _keys, _misuse
@@ -127,13 +129,34 @@ def parameter(hint: Any, default: object) -> object:
     return declared or {"type": "text"}
 
 
+def project_version(project: Path) -> int:
+    """The project's `job-version`. It is read by lines, because tomllib needs Python 3.11."""
+    file, table = project / "pyproject.toml", ""
+    for line in file.read_text("utf-8-sig", "replace").splitlines() if file.is_file() else ():
+        key, _, value = re.sub(r"#.*|\s", "", line).partition("=")
+        key = re.sub("[\"']", "", key)
+        if key.startswith("["):
+            table = key.strip("[]") + "."
+        elif table + key == "tool.signalbox.job-version" and value in ("1", "2"):
+            return int(value)
+        elif re.match(r"tool\.signalbox[.=].*job[-_]version", f"{table}{key}={value}"):
+            raise JobError(
+                f"{file} has `{line.strip()}`; write job-version = 1 or job-version = 2 under"
+                " [tool.signalbox]"
+            )
+    return 1
+
+
 class Tracer:
     """The builder that compiles one job."""
 
-    def __init__(self, job: Job[..., Any], locate: Callable[[Any], str], file: str = "") -> None:
+    def __init__(
+        self, job: Job[..., Any], locate: Callable[[Any], str], version: int, file: str = ""
+    ) -> None:
         """`locate` gives a function's `python` key. Lines are recorded for `file`."""
         self.job = job
         self.locate = locate
+        self.version = job.keys.get("version", version)
         self.file = file
         self.tasks: dict[str, dict[str, Any]] = {}
         self.lines: dict[str, int] = {}
@@ -160,6 +183,8 @@ class Tracer:
             self.job.describe(**references)
         summary = (inspect.getdoc(function) or "").partition("\n\n")[0].replace("\n", " ")
         head = {"name": self.job.name, **({"description": summary} if summary else {}), **keys}
+        if self.version != 1:
+            head = {"version": self.version, **head}
         if params:
             head["params"] = {**params, **keys.get("params", {})}
         document: dict[str, Any] = self.value(head, "job")
@@ -239,13 +264,22 @@ class Tracer:
                 f'CREATE TEMP VIEW "{view}" AS FROM read_parquet({source}, union_by_name = true);'
             )
             own["setup"] = f"{create}\n{own.get('setup', '')}"
-        for key in ("sql", "script"):
-            if isinstance(own.get(key), str) and any(text in own[key] for text in self.used):
-                raise JobError(
-                    f"values are not inserted into a task's {key}. Pass them in env, or read them"
-                    " in SQL as with getvariable('NAME') and name their task in needs"
-                )
+        if self.has_values(own.get("script")):
+            raise JobError("values are not inserted into a task's script; pass them in env")
+        if self.has_values(own.get("sql")) and not self.binds_sql(own):
+            raise JobError(
+                "values are not inserted into a task's sql without strict_references=True. That is"
+                " the default with job-version = 2 under [tool.signalbox] in pyproject.toml"
+            )
         return self.add(name, own, None, {})
+
+    def has_values(self, code: object) -> bool:
+        return isinstance(code, str) and any(text in code for text in self.used)
+
+    def binds_sql(self, keys: Mapping[str, Any]) -> bool:
+        given = [*self.job.keys.get("defaults", {}).items(), *keys.items()]
+        settings = {name.replace("_", "-"): each for name, each in given}
+        return settings.get("strict-references", self.version != 1) is True
 
     def add(
         self, base: str, keys: Mapping[str, Any], hint: Any, ready: Mapping[str, Any]
@@ -280,6 +314,9 @@ class Tracer:
         """Converts the value of a key. `table` names the keys of its maps; `*T` is a map of T."""
         if isinstance(value, Task):
             return self.value({"python": self.locate(value), **value.keys}, table)
+        if isinstance(value, functools.partial) and isinstance(value.func, Task):
+            arguments = bind(value.func.function, value.args, value.keywords)
+            return {**self.value(value.func, table), "params": self.arguments(arguments)}
         if isinstance(value, dt.timedelta):
             return f"{value // dt.timedelta(milliseconds=1)}ms".replace("000ms", "s")
         if isinstance(value, (list, tuple)):

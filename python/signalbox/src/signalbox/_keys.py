@@ -1,5 +1,6 @@
 """The keys of a job file. generate_keys.py writes this file from the job file's schema."""
 
+# Exempt from file-length: it is generated.
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
@@ -11,6 +12,7 @@ if TYPE_CHECKING:
 
 
 class Job(TypedDict, total=False):
+    version: int
     namespace: str | float
     name: str | float
     description: str
@@ -35,13 +37,16 @@ class Job(TypedDict, total=False):
     alerts: str | Sequence[str] | Alerts
     retention: Retention
     assets: str | Sequence[str] | ProjectAssets | Mapping[str, str | BinaryAsset]
+    shared_directory: bool
     defaults: Defaults
     tasks: Mapping[str, Task]
     hooks: Hooks
+    outputs: Mapping[str, object]
     optional: bool
     if_: object
     command: Sequence[object]
     script: str
+    stop_on_error: bool
     python: str
     dbt: Dbt
     requirements: str
@@ -52,6 +57,7 @@ class Job(TypedDict, total=False):
     setup: str
     parallel: bool
     retry: Literal["program", "statement"]
+    retry_scope: Literal["program", "statement"]
     fake: str
     wait: bool
     separate: bool
@@ -65,6 +71,7 @@ class Job(TypedDict, total=False):
     artifacts: str | Sequence[str]
     artifacts_from: object
     artifacts_always: bool
+    artifacts_accumulate: bool
     retries: int | Retries
     on_timeout: Literal["fail", "skip", "succeed"]
     exit_codes: ExitCodes
@@ -85,6 +92,8 @@ class Job(TypedDict, total=False):
     runs_on: str | Sequence[str]
     container: str | Container
     pod_template: str | float
+    strict_references: bool
+    typed_values: bool
 
 
 class After(TypedDict, total=False):
@@ -155,11 +164,13 @@ class Dbt(TypedDict, total=False):
 
 
 class Defaults(TypedDict, total=False):
+    stop_on_error: bool
     requirements: str
     datasource: str
     setup: str
     parallel: bool
     retry: Literal["program", "statement"]
+    retry_scope: Literal["program", "statement"]
     env: Mapping[str, object]
     secrets: Sequence[str] | Mapping[str, str]
     secret_files: Sequence[str] | Mapping[str, str]
@@ -167,6 +178,7 @@ class Defaults(TypedDict, total=False):
     workdir: str
     artifacts_from: object
     artifacts_always: bool
+    artifacts_accumulate: bool
     retries: int | Retries
     timeout: str | timedelta
     exit_codes: ExitCodes
@@ -179,6 +191,8 @@ class Defaults(TypedDict, total=False):
     runs_on: str | Sequence[str]
     container: str | Container
     pod_template: str | float
+    strict_references: bool
+    typed_values: bool
 
 
 class ExitCodes(TypedDict, total=False):
@@ -192,6 +206,7 @@ class Hook(TypedDict, total=False):
     if_: object
     command: Sequence[object]
     script: str
+    stop_on_error: bool
     python: str
     dbt: Dbt
     requirements: str
@@ -202,8 +217,9 @@ class Hook(TypedDict, total=False):
     setup: str
     parallel: bool
     retry: Literal["program", "statement"]
+    retry_scope: Literal["program", "statement"]
     fake: str
-    job: str | float
+    job: str | float | Mapping[str, object]
     params: Mapping[str, object]
     wait: bool
     separate: bool
@@ -217,6 +233,7 @@ class Hook(TypedDict, total=False):
     artifacts: str | Sequence[str]
     artifacts_from: object
     artifacts_always: bool
+    artifacts_accumulate: bool
     retries: int | Retries
     timeout: str | timedelta
     on_timeout: Literal["fail", "skip", "succeed"]
@@ -239,6 +256,8 @@ class Hook(TypedDict, total=False):
     runs_on: str | Sequence[str]
     container: str | Container
     pod_template: str | float
+    strict_references: bool
+    typed_values: bool
 
 
 class Hooks(TypedDict, total=False):
@@ -440,6 +459,7 @@ class FunctionKeys(TypedDict, total=False):
     artifacts: str | Sequence[str]
     artifacts_from: object
     artifacts_always: bool
+    artifacts_accumulate: bool
     retries: int | Retries
     timeout: str | timedelta
     on_timeout: Literal["fail", "skip", "succeed"]
@@ -463,6 +483,8 @@ class FunctionKeys(TypedDict, total=False):
     runs_on: str | Sequence[str]
     container: str | Container
     pod_template: str | float
+    strict_references: bool
+    typed_values: bool
     name: str
 
 
@@ -473,6 +495,8 @@ class Options(FunctionKeys, total=False):
     setup: str
     parallel: bool
     retry: Literal["program", "statement"]
+    retry_scope: Literal["program", "statement"]
+    stop_on_error: bool
     wait: bool
     separate: bool
 

@@ -14,6 +14,7 @@ import tempfile
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass, field
+from pathlib import Path
 from typing import Any
 from unittest import mock
 
@@ -175,16 +176,27 @@ class _Runner:
 
 def test(job: Job[..., Any], params: Mapping[str, Any], stubs: Mapping[str, Any]) -> Outcome:
     # What cannot be compiled must not pass a test.
-    tracer = _graph.Tracer(job, lambda task: _graph.target(task, "."))
+    tracer = _graph.Tracer(job, lambda task: _graph.target(task, "."), _project_version(job))
     unknown = set(stubs) - set(tracer.document().get("tasks", ()))
     if unknown:
         raise JobError(f"the job has no task {', '.join(sorted(unknown))}")
     with tempfile.TemporaryDirectory() as home:
-        runner = _Runner(home, stubs, params)
+        report = {"run.job": job.name, "run.url": "", "run.failed": [], "run.errors": ""}
+        runner = _Runner(home, stubs, params if tracer.version == 1 else {**report, **params})
         own = {name: value for name, value in params.items() if "." not in name}
         with _graph.active(runner), mock.patch.dict(os.environ, _variables(job, own)):
             runner.outcome.value = job.describe(**own)
     return runner.outcome
+
+
+def _project_version(job: Job[..., Any]) -> int:
+    """Finds the job's project as the command line does, in PythonJobs.projectOf."""
+    above = list(Path(os.path.abspath(_exchange.undecorated(job).__code__.co_filename)).parents)
+    top = next((at for at, each in enumerate(above) if (each / ".git").exists()), 1)
+    for directory in above[: top + 1]:
+        if any((directory / name).is_file() for name in ("pyproject.toml", "requirements.txt")):
+            return _graph.project_version(directory)
+    return 1
 
 
 def _variables(job: Job[..., Any], params: Mapping[str, Any]) -> dict[str, str]:
