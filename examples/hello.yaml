@@ -2,6 +2,7 @@
 #   bin/signalbox run examples/hello.yaml
 #   bin/signalbox run examples/hello.yaml -p who=Ada
 
+version: 2
 name: hello
 params:
   who: world
@@ -11,8 +12,8 @@ tasks:
   greet:
     command: [echo, "hello, ${params.who}"]
 
-  # SQL reads parameters as variables, so they cannot inject SQL.
+  # In SQL, a reference is bound as a value, so a parameter cannot inject SQL.
   count:
     needs: [greet]
     sql: |
-      SELECT 'hello, ' || getvariable('who') AS greeting, length(getvariable('who')) AS letters;
+      SELECT 'hello, ${params.who}' AS greeting, length(${params.who}) AS letters;

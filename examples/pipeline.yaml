@@ -5,9 +5,10 @@
 #   check ─┬▶ load ─┬▶ by-month ─┬▶ report
 #          └▶ days  └▶ by-kind ──┘
 
+version: 2
 name: weather-pipeline
 params:
-  year: "2012"
+  year: {type: integer, default: 2012}
 timeout: 5m
 assets: [seattle-weather.csv]
 
@@ -15,16 +16,13 @@ tasks:
   check:
     artifacts: [out/weather.csv]
     script: |
-      set -eu
       mkdir -p out
       header=$(head -n 1 seattle-weather.csv)
       if [ "$header" != date,precipitation,temp_max,temp_min,wind,weather ]; then
         echo "seattle-weather.csv has other columns: $header" >&2
         exit 1
       fi
-      # Copy the file atomically, so that later tasks never read a partial file.
-      cp seattle-weather.csv out/weather.csv.new
-      mv out/weather.csv.new out/weather.csv
+      cp seattle-weather.csv out/weather.csv
       echo "seattle-weather.csv is as expected"
 
   # Runs in parallel with `load`: it needs the checked file, not the table.
@@ -39,9 +37,9 @@ tasks:
     sql: |
       CREATE OR REPLACE TABLE pipeline_weather AS
       SELECT * FROM read_csv('out/weather.csv')
-      WHERE year(date) = getvariable('year')::INTEGER;
+      WHERE year(date) = ${params.year};
 
-      SELECT getvariable('year') AS year, count(*) AS days FROM pipeline_weather;
+      SELECT ${params.year} AS year, count(*) AS days FROM pipeline_weather;
 
   by-month:
     needs: [load]
@@ -68,7 +66,6 @@ tasks:
     env:
       YEAR: ${params.year}
     script: |
-      set -eu
       echo "Seattle in $YEAR"
       awk -F, '{ printf "  month %s  %6.1f mm  up to %4.1f °C\n", $1, $2, $3 }' out/by-month.csv
       awk -F, '{ printf "  %-8s %3d days\n", $1, $2 }' out/by-kind.csv

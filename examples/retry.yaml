@@ -1,6 +1,7 @@
 # A task that fails twice and then succeeds: three attempts, each with its own log.
 #   bin/signalbox run examples/retry.yaml
 
+version: 2
 name: retry
 timeout: 1m
 

@@ -1,5 +1,6 @@
 # Counts Seattle's stormy days, and takes a different branch if there are many.
 #   bin/signalbox run examples/storms.yaml -p wind=8
+version: 2
 name: storms
 params:
   wind: {type: number, default: "9", help: metres per second from which a day is stormy}

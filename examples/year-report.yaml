@@ -3,6 +3,7 @@
 #   bin/signalbox run examples/year-report.yaml
 #   bin/signalbox run examples/year-report.yaml -p year=2012
 
+version: 2
 name: year-report
 params:
   year:
@@ -20,7 +21,7 @@ tasks:
   rain:
     sql: |
       SELECT date, precipitation AS rain_mm FROM read_csv('seattle-weather.csv')
-      WHERE year(date) = getvariable('year')::INTEGER
+      WHERE year(date) = ${params.year}
       ORDER BY rain_mm DESC LIMIT 3;
 
   year-before:

@@ -1,4 +1,5 @@
 # The only job with a schedule. Its table is a dataset, without a declaration.
+version: 2
 name: shop-load
 schedule: "0 3 * * *"
 sql: |

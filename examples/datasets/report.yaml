@@ -1,4 +1,5 @@
 # Starts when shop_revenue has been updated. After 26 hours without an update, that dataset is stale.
+version: 2
 name: shop-report
 on: {all: [shop_revenue]}
 freshness: {shop_revenue: 26h}

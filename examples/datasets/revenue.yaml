@@ -1,4 +1,5 @@
 # Starts when shop_orders has been updated, and adds a field to the update of its own table.
+version: 2
 name: shop-revenue
 on: {all: [shop_orders]}
 sql: |

@@ -1,6 +1,7 @@
 # A daily weather report. It checks the data, counts each kind of day in parallel, and warns of
 # heavy rain. The comparison with the previous year fails for 2012, the first year in the data.
 # The report is still produced, and notes the missing comparison.
+version: 2
 schedule: {cron: "0 6 * * *", timezone: America/Los_Angeles}
 params:
   day: {type: date, default: 2014-03-05, help: a day from 2012 to 2015}
@@ -13,13 +14,14 @@ tasks:
   pick:
     needs: whole
     script: |
-      set -eu
       line=$(grep "^$DAY," seattle-weather.csv)
       echo "$line" | awk -F, '{ print "rain=" $2; print "kind=" $6 }' >>"$SIGNALBOX_VALUES"
   count:
     needs: pick
     for-each: [rain, sun, fog, snow]
-    script: echo "$SIGNALBOX_EACH $(grep "^${DAY%%-*}-.*,$SIGNALBOX_EACH$" seattle-weather.csv | wc -l)"
+    script: |
+      awk -F, -v year="${DAY%%-*}" -v kind="$SIGNALBOX_EACH" '$1 ~ "^" year && $6 == kind { days++ }
+        END { print kind, days + 0 }' seattle-weather.csv
   year-before:
     needs: pick
     script: grep "^$((${DAY%%-*} - 1))-${DAY#*-}," seattle-weather.csv

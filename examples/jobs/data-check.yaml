@@ -1,4 +1,5 @@
 # Checks that the data is complete before other jobs use it: one row for each day, without gaps.
+version: 2
 schedule: "30 5 * * *"
 assets: [seattle-weather.csv]
 sql: |

@@ -1,5 +1,6 @@
 # Copies a file from an unreliable source. It retries with exponential backoff, and uses the copy
 # only if it is complete.
+version: 2
 params: {from: {default: "seattle-weather.csv", help: a file on a share}}
 assets: [seattle-weather.csv]
 tasks:
@@ -15,4 +16,4 @@ tasks:
   refuse:
     needs: verify
     when: any-failed
-    script: rm -f out/mirror.new; echo "what came is not the weather" >&2
+    script: echo "what came is not the weather" >&2

@@ -1,4 +1,5 @@
 # Exports one month for a spreadsheet. An invalid year or month is rejected at submission.
+version: 2
 params:
   year: {choices: ["2012", "2013", "2014", "2015"], default: "2015"}
   month: {type: integer, default: "1", help: 1 to 12}
@@ -11,6 +12,6 @@ tasks:
     sql: |
       COPY (
         SELECT date, temp_max, temp_min, precipitation AS rain_mm FROM read_csv('seattle-weather.csv')
-        WHERE year(date) = getvariable('year')::INTEGER AND month(date) = getvariable('month')::INTEGER
+        WHERE year(date) = ${params.year} AND month(date) = ${params.month}
       ) TO 'out/month/days.csv';
   show: {needs: write, command: [head, -3, out/month/days.csv]}

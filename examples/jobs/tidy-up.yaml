@@ -1,4 +1,5 @@
 # Deletes month-old files from a directory of one machine. With dry=true it only lists them.
+version: 2
 schedule: "0 4 * * SUN"
 params:
   directory: {default: /var/tmp/signalbox-examples}

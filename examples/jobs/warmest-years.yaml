@@ -1,4 +1,5 @@
 # Fan-out and fan-in: processes four years in parallel, then combines the results.
+version: 2
 assets: [seattle-weather.csv]
 tasks:
   year:
@@ -10,4 +11,4 @@ tasks:
         END { printf "%.2f %s\n", sum / days, year }' seattle-weather.csv >"out/years/$SIGNALBOX_EACH"
   answer:
     needs: year
-    script: sort -rn out/years/* | head -1 | awk '{ print "the warmest was " $2 }'
+    script: sort -rn out/years/* | awk 'NR == 1 { print "the warmest was " $2 }'

@@ -1,4 +1,5 @@
 # Looks for new rows every five seconds. The events and the last id are committed together.
+version: 2
 name: poll-orders
 schedule: {every: 5s}
 state: {last: 0}
@@ -7,7 +8,7 @@ sql: |
   CREATE TABLE IF NOT EXISTS poll_orders (id INTEGER, shop TEXT);
 
   CREATE TEMP TABLE batch AS
-  FROM poll_orders WHERE id > getvariable('state.last')::INTEGER ORDER BY id LIMIT 100;
+  FROM poll_orders WHERE id > ${state.last} ORDER BY id LIMIT 100;
 
   SELECT to_json({event: 'order-placed', id: id, fields: {id: id, shop: shop}}) AS "values.signalbox_event"
   FROM batch;

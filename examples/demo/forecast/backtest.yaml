@@ -1,4 +1,5 @@
 # It replays one day a minute, which is far longer than expected. So it is late, and it fills its queue.
+version: 2
 namespace: forecast
 name: backtest
 description: Replays a year of forecasts against the observations.

@@ -1,4 +1,5 @@
 # Also needs radar images, which another system reports: signalbox dataset update forecast/radar
+version: 2
 namespace: forecast
 name: bulletin
 description: Publishes the bulletin when the model inputs and the radar images have arrived.

@@ -1,4 +1,5 @@
 # Starts when weather/nightly has loaded a day's observations and fetched its forecast.
+version: 2
 namespace: forecast
 name: features
 description: Builds the model's inputs from a day's observations and forecast.

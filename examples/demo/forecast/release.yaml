@@ -1,4 +1,5 @@
 # The demo leaves the approval unanswered.
+version: 2
 namespace: forecast
 name: release
 description: Releases the latest model after a review of its error.

@@ -1,4 +1,5 @@
 # The log has colors and a progress bar.
+version: 2
 namespace: forecast
 name: train
 description: Fits tomorrow's high temperature to today's by gradient descent.
@@ -13,7 +14,6 @@ tasks:
   split:
     artifacts: [train.csv, test.csv]
     script: |
-      set -eu
       grep '^201[234]-' seattle-weather.csv >train.csv
       grep '^2015-' seattle-weather.csv >test.csv
       wc -l train.csv test.csv

@@ -1,3 +1,4 @@
+version: 2
 namespace: platform
 name: backup
 description: Compresses the raw data every six hours, and verifies the copy.
@@ -9,7 +10,6 @@ tasks:
   compress:
     artifacts: [weather.csv.gz]
     script: |
-      set -eu
       gzip -c seattle-weather.csv >weather.csv.gz
       echo "bytes=$(wc -c <weather.csv.gz)" | tee -a "$SIGNALBOX_VALUES"
   verify:

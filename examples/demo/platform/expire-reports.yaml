@@ -1,4 +1,5 @@
 # The demo pauses this job.
+version: 2
 namespace: platform
 name: expire-reports
 description: Lists the reports that are past their retention.

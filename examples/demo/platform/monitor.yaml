@@ -1,4 +1,5 @@
 # Samples the machine for most of each minute, so that a run is nearly always active.
+version: 2
 namespace: platform
 name: monitor
 description: Samples the machine's load, memory and disk space.

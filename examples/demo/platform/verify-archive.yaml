@@ -1,4 +1,5 @@
 # Writes a long log: one line for each hour of four years, with a few warnings to search for.
+version: 2
 namespace: platform
 name: verify-archive
 description: Verifies every hourly file in the archive.

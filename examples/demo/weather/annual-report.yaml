@@ -1,4 +1,5 @@
 # The run's summary shows the artifacts, beginning with the Markdown file.
+version: 2
 namespace: weather
 name: annual-report
 description: Reports a year's temperature and rainfall, with a chart and the data behind it.
@@ -13,10 +14,10 @@ tasks:
     sql: |
       COPY (
         SELECT strftime(month, '%b') AS name, avg_high, avg_low, rain_mm
-        FROM monthly_climate WHERE year(month) = getvariable('year')::INTEGER ORDER BY month
+        FROM monthly_climate WHERE year(month) = ${params.year} ORDER BY month
       ) TO 'months.csv';
 
-      COPY (FROM observations WHERE year(date) = getvariable('year')::INTEGER ORDER BY date) TO 'days.parquet';
+      COPY (FROM observations WHERE year(date) = ${params.year} ORDER BY date) TO 'days.parquet';
   write:
     needs: query
     artifacts: [summary.md, rainfall.svg, temperatures.html]

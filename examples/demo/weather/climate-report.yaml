@@ -1,4 +1,5 @@
 # Four results that suit charts: two time series, a ranking and a comparison of years.
+version: 2
 namespace: weather
 name: climate-report
 description: Queries the trends of temperature and rainfall.

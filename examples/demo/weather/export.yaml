@@ -1,4 +1,5 @@
 # This job has a parameter of every type.
+version: 2
 namespace: weather
 name: export
 description: Exports observations as a CSV file.
@@ -15,14 +16,14 @@ artifacts: [export.csv]
 sql: |
   CREATE TEMP TABLE selected AS
   SELECT date, weather, rain_mm,
-    if(getvariable('fahrenheit')::BOOLEAN, round(temp_max * 1.8 + 32, 1), temp_max) AS temp_max,
-    getvariable('note') AS note
+    if(${params.fahrenheit}, round(temp_max * 1.8 + 32, 1), temp_max) AS temp_max,
+    ${params.note} AS note
   FROM observations
-  WHERE date >= getvariable('since')::DATE
-    AND getvariable('weather') IN ('any', weather)
-    AND rain_mm >= getvariable('min_rain_mm')::DOUBLE
+  WHERE date >= ${params.since}
+    AND ${params.weather} IN ('any', weather)
+    AND rain_mm >= ${params.min_rain_mm}
   ORDER BY date
-  LIMIT getvariable('max_rows')::INTEGER;
+  LIMIT ${params.max_rows};
 
   COPY selected TO 'export.csv';
 

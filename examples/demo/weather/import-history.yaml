@@ -1,3 +1,4 @@
+version: 2
 namespace: weather
 name: import-history
 description: Rebuilds the tables that the reports and the SQL editor use.

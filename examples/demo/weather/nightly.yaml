@@ -1,3 +1,4 @@
+version: 2
 namespace: weather
 name: nightly
 description: Loads the latest observations, checks and summarizes them, and publishes a report.
@@ -22,7 +23,6 @@ tasks:
     retries: {count: 2, delay: 500ms, multiplier: 2}
     artifacts: ["out/${params.window_date}/observations.csv"]
     script: |
-      set -eu
       mkdir -p "$OUT"
       echo "Requesting $SIGNALBOX_PARAM_lookback_days days from station $SIGNALBOX_VAR_station with key $STATION_API_KEY"
       sh upstream.sh observations >"$OUT/observations.csv"
@@ -35,7 +35,6 @@ tasks:
     produces: [outlook]
     artifacts: ["out/${params.window_date}/forecast.csv"]
     script: |
-      set -eu
       mkdir -p "$OUT"
       echo "Requesting the forecast for $SIGNALBOX_PARAM_window_date"
       sh upstream.sh forecast >"$OUT/forecast.csv"
@@ -71,7 +70,7 @@ tasks:
     sql: |
       CREATE OR REPLACE TABLE recent_observations AS
       SELECT date, precipitation::DOUBLE AS rain_mm, temp_max, temp_min, wind::DOUBLE AS wind, weather
-      FROM read_csv('out/' || getvariable('window_date') || '/observations.csv');
+      FROM read_csv('out/${params.window_date}/observations.csv');
 
       SELECT date, temp_max, temp_min, rain_mm
       FROM recent_observations
@@ -82,7 +81,6 @@ tasks:
     for-each: [rain, sun, fog, snow]
     artifacts: ["out/${params.window_date}/${each}.txt"]
     script: |
-      set -eu
       sh upstream.sh latency
       awk -F, -v kind="$SIGNALBOX_EACH" '$6 == kind { days++ } END { printf "- %s: %d days\n", kind, days }' \
         "$OUT/observations.csv" | tee "$OUT/$SIGNALBOX_EACH.txt"
@@ -90,7 +88,6 @@ tasks:
   score-forecast:
     needs: [validate, fetch-forecast]
     script: |
-      set -eu
       sh upstream.sh latency
       awk -F, 'NR == FNR { forecast[$1] = $2; next }
         $1 in forecast { miss = $3 - forecast[$1]; sum += miss < 0 ? -miss : miss; days++ }
@@ -107,10 +104,9 @@ tasks:
       MEAN_ERROR: ${tasks.score-forecast.mean_error}
     artifacts: ["out/${params.window_date}/report.md"]
     script: |
-      set -eu
       sh upstream.sh latency
       {
-        cat "$SIGNALBOX_ASSETS/report.md" "$OUT"/*.txt
+        cat report.md "$OUT"/*.txt
         printf '\nThe forecast was off by %s °C on average.\n' "$MEAN_ERROR"
       } | tee "$OUT/report.md"
 
@@ -119,7 +115,6 @@ tasks:
     retries: {count: 1, delay: 500ms}
     secrets: [storage-key]
     script: |
-      set -eu
       echo "Uploading $OUT/report.md to $SIGNALBOX_VAR_bucket"
       sh upstream.sh upload
       echo "url=$SIGNALBOX_VAR_bucket/$SIGNALBOX_PARAM_window_date/report.md" | tee -a "$SIGNALBOX_VALUES"

@@ -1,4 +1,5 @@
 # Three items of the loop fail. The script logs to stderr, as Python's logging does.
+version: 2
 namespace: weather
 name: poll-stations
 description: Collects the latest readings from all 24 stations.

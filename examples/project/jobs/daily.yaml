@@ -1,3 +1,4 @@
+version: 2
 description: Monthly weather figures, from a Python extract and dbt models.
 schedule: "0 3 * * *"
 retention: {runs: 24}

@@ -24,6 +24,7 @@ const PLACE = /(?:^|; )[\w./-]+:(\d+):(\d+): (?:SB-[A-Z]+-\d+: )?/;
 /** @param {string} prefix such as `team-a/` */
 const template = (prefix) =>
   [
+    'version: 2',
     'name: my-job',
     ...(prefix ? [`namespace: ${prefix.slice(0, -1)}`] : []),
     'description: What this job does.',
