@@ -23,7 +23,7 @@ class FailureAdviceTest {
           sh: 0: cannot open bin/load.sh: No such file => bin/load.sh
           python3: can't open file '/data/attempt/work/etl.py': [Errno 2] No such file or directory => etl.py
           FileNotFoundError: [Errno 2] No such file or directory: 'in/a.json' => in/a.json
-          IO Error: No files found that match the pattern "in/*.csv" => in/*.csv
+          IO Error: No files found that match the pattern "in/*.csv" => PATH
           """)
   void aTaskWithItsOwnDirectoryIsToldHowToSendAMissingFile(String error, String file) {
     Outcome failed = Outcome.exited(1).because(error);

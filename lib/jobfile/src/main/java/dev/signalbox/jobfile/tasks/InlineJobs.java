@@ -155,22 +155,7 @@ final class InlineJobs {
         new YamlReader(problems)
             .read(content)
             .map(Fields::withoutExtensions)
-            .flatMap(
-                root -> {
-                  FileVersion version = FileVersion.of(root, problems, context.version());
-                  problems.use(version);
-                  Map<String, String> ofCaller = new TreeMap<>();
-                  JobKeys.TABLE
-                      .names()
-                      .forEach(
-                          key -> ofCaller.put(key, "set it in the job that includes this file"));
-                  Fields body = Fields.of(problems, Fields.JOB, root, FILE_KEYS, ofCaller);
-                  return body(
-                      body,
-                      context.withVersion(version),
-                      JobParams.read(body, version).calledBy(fields, params),
-                      TaskReader.Defaults.NONE);
-                });
+            .flatMap(root -> included(root, problems, fields));
     // A server encrypts the passwords in a job's tasks, but stores its files as they are.
     if (job.stream()
         .flatMap(each -> each.allTasks().stream())
@@ -191,6 +176,21 @@ final class InlineJobs {
                       path, problem.place().line(), problem.place().column(), problem.message()));
     }
     return job.map(found -> calling(task, fields, found, new TreeMap<>(given))).orElse(task);
+  }
+
+  private Optional<JobSpec> included(YamlNode root, Problems problems, Fields fields) {
+    FileVersion version = FileVersion.of(root, problems, context.version());
+    problems.use(version);
+    Map<String, String> ofCaller = new TreeMap<>();
+    JobKeys.TABLE
+        .names()
+        .forEach(key -> ofCaller.put(key, "set it in the job that includes this file"));
+    Fields body = Fields.of(problems, Fields.JOB, root, FILE_KEYS, ofCaller);
+    return body(
+        body,
+        context.withVersion(version),
+        JobParams.read(body, version).calledBy(fields, params),
+        TaskReader.Defaults.NONE);
   }
 
   private Optional<JobSpec> body(

@@ -137,6 +137,7 @@ public final class StrictReferences {
         task.with(TaskOption.STRICT_REFERENCES, true).with(TaskOption.SQL_REFERENCES, found);
     return !found.isEmpty()
             || hasUnreadFile(task)
+            || task.callsInlineJob()
             || References.expressions(strict).stream().anyMatch(Expression::needsStrictReferences)
         ? strict
         : task;
