@@ -116,6 +116,12 @@ final class ReferenceBinder {
       bindIn(at - 1, at, value);
     } else if (word(at - 2).equals("IN") && word(at - 1).equals("(") && word(at + 1).equals(")")) {
       bindIn(at - 2, at + 1, value);
+    } else if (isAmbiguous(at, value)) {
+      throw rejected(
+          reference,
+          "is "
+              + value.text()
+              + ", which may be text or a number; put it in quotes, or cast it with ::DOUBLE");
     } else if (TYPE_NAMES.contains(word(at - 1))) {
       replaceString(at, value.kind() == Kind.NULL ? "NULL" : constants.text(value.text()));
     } else {
@@ -142,6 +148,20 @@ final class ReferenceBinder {
     return adapts && value.kind() == Kind.DIGITS
         ? constants.text(value.text())
         : constants.of(value);
+  }
+
+  /**
+   * DuckDB finds the number 1.1 equal to the text 1.10, and the string '1.1' equal to the integer
+   * 1.
+   */
+  private boolean isAmbiguous(int at, Bound value) {
+    return constants.dialect() == Dialect.DUCKDB
+        && value.kind() == Kind.DIGITS
+        && value.text().contains(".")
+        && word(at - 1).equals("=")
+        && !word(at - 2).matches("[<>]")
+        && !word(at - 3).matches("SET|,")
+        && !word(at + 1).equals(":");
   }
 
   /** DuckDB reads a file there. FROM also occurs in IS DISTINCT FROM and in EXTRACT(DAY FROM …). */

@@ -23,6 +23,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -208,5 +209,18 @@ class SqlReferencesTest {
       case Value.Bool bool -> bool.value() ? "1" : "0";
       default -> value.toString();
     };
+  }
+
+  @Test
+  void anUntypedFractionNeedsATypeInAnEqualityInDuckDb() throws Exception {
+    bind("v", Kind.DIGITS, "1.1");
+    var bindings = new SqlBindings(true, false, values);
+    var constants = new SqlConstants(Dialect.DUCKDB, new TreeMap<>());
+    assertThatThrownBy(() -> ReferenceBinder.bind("where v = ${params.v}", bindings, constants))
+        .hasMessageContaining("text or a number");
+    assertThat(
+            ReferenceBinder.bind(
+                "where v = '${params.v}' or n >= ${params.v}", bindings, constants))
+        .isEqualTo("where v = '1.1' or n >= 1.1");
   }
 }

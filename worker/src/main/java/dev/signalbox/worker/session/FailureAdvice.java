@@ -18,7 +18,7 @@ record FailureAdvice(boolean hasOwnDirectory, boolean stopsOnError) {
 
   private static final Pattern MISSING =
       Pattern.compile(
-          "(?i)no such file|no files found|(cannot|can't|could not) open|\\./\\S+: not found|file .*does not exist");
+          "(?i)no such file|no program '[^']*' on|no files found|(cannot|can't|could not) open|\\./\\S+: not found|file .*does not exist");
   private static final Pattern PATH =
       Pattern.compile(
           "(?<![\\w./*-])(?:\\./|/\\S*\\bwork/)?([\\w*][\\w/*.-]*\\.[A-Za-z]\\w*|(?<=/)[\\w-]+)(?![\\w/])");

@@ -19,6 +19,7 @@ class FailureAdviceTest {
       textBlock =
           """
           cat: data.csv: No such file or directory => data.csv
+          there is no program './tool.sh' on this worker => tool.sh
           /data/attempt/script: 1: ./load.sh: not found => load.sh
           sh: 0: cannot open bin/load.sh: No such file => bin/load.sh
           python3: can't open file '/data/attempt/work/etl.py': [Errno 2] No such file or directory => etl.py

@@ -110,11 +110,11 @@ public final class StrictReferences {
         TaskKeys.FOR_EACH.node(fields).orElse(null) instanceof YamlNode.Sequence list
             && !ForEach.hasTypedItems(fields)
             && list.items().stream().anyMatch(this::isText);
-    return recorded.with(
-        TaskOption.TEXT_ITEM,
-        hasTextItems
-            && (task.callsInlineJob()
-                || recorded.get(TaskOption.SQL_REFERENCES).containsKey("each")));
+    boolean readsItem =
+        task.callsInlineJob() || recorded.get(TaskOption.SQL_REFERENCES).containsKey("each");
+    return hasTextItems && readsItem
+        ? recorded.with(TaskOption.TEXT_ITEM, true).with(TaskOption.STRICT_REFERENCES, true)
+        : recorded;
   }
 
   /** Quotes do not count in version 1, because a run's definition has them around every value. */
@@ -137,7 +137,6 @@ public final class StrictReferences {
         task.with(TaskOption.STRICT_REFERENCES, true).with(TaskOption.SQL_REFERENCES, found);
     return !found.isEmpty()
             || hasUnreadFile(task)
-            || task.callsInlineJob()
             || References.expressions(strict).stream().anyMatch(Expression::needsStrictReferences)
         ? strict
         : task;
