@@ -61,7 +61,7 @@ function Failure({ run, task, summary: { failedChildren = [] } }) {
 /** @param {{ run: Api.Run, task: Api.Task, quiet?: boolean }} props `quiet` shows nothing for an empty log */
 function Output({ run, task, quiet }) {
   const source = { run: run.id, task: task.name, attempt: task.attempts?.at(-1)?.number };
-  const values = Object.entries(task.values ?? {});
+  const values = outputsOf(task);
   const sql = task.kind === 'sql';
   const title = html`<${StateIcon} state=${stateOf(task)} labelled />${sql ? 'Result' : 'Output'} of ${task.name}`;
   const link = html`<a href=${runHref(run.id, { task: task.name })}>Open ${task.name}</a>`;
@@ -197,4 +197,16 @@ export function Summary({ run, summary }) {
     ${run.state === 'FAILED' && html`<${Changes} quiet run=${run} />`}
     ${!reportFirst && report}
     ${params.length > 0 && html`<${Card} title="Parameters"><${Facts} stacked items=${params} /><//>`}`;
+}
+
+/**
+ * @param {Api.Task} task
+ * @returns {[string, string][]}
+ */
+export function outputsOf(task) {
+  const outputs = Object.entries(task.values ?? {});
+  for (const name of task.omittedValues ?? []) {
+    outputs.push([name, 'Too large to show. Read it with: signalbox status RUN --json']);
+  }
+  return outputs;
 }

@@ -16,7 +16,7 @@ import { AnswerButtons, Question } from './approval.js';
 import { useFresh } from './fresh.js';
 import { isExpanded, MarkButtons } from './mark.js';
 import { Builds, NodeList, nodeFacts, QueryLink } from './model.js';
-import { RetryFromTask, Waiting } from './summary.js';
+import { outputsOf, RetryFromTask, Waiting } from './summary.js';
 import { TaskList } from './task-list.js';
 
 const FILTERED_FROM_TASKS = 12;
@@ -63,7 +63,7 @@ function TaskDetail({ run, task, definition, opened, node }) {
   const { attempts = [], name } = task;
   const latest = attempts.at(-1);
   const attempt = attempts.find(({ number }) => number === Number(query.get('attempt') ?? opened)) ?? latest;
-  const values = Object.entries(task.values ?? {});
+  const values = outputsOf(task);
   const views = [
     task.kind === 'sql' && 'results',
     'log',

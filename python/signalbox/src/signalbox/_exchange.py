@@ -24,7 +24,7 @@ PART = "signalbox_part_"
 ITEMS_MAX = 20
 """The items of a tuple up to this length are outputs of their own, so that a job can unpack it."""
 
-# Below the 16 KiB of a task's outputs, which also hold their types.
+# Larger results are files, which have no size limit.
 _OUTPUT_BYTES_MAX = 15_000
 _FRAMES = {
     "pandas": ("DataFrame",),
@@ -365,8 +365,12 @@ def is_output_name(name: object) -> bool:
 class Writer:
     """Writes the result of one call. Its files are named after `prefix`, and relative to `home`."""
 
-    def __init__(self, home: str, prefix: str, refusal: str = "") -> None:
-        """`refusal` says why files cannot be passed on, if they cannot."""
+    def __init__(self, home: str, prefix: str, refusal: str = "", lists: str = "") -> None:
+        """`refusal` says why files cannot be passed on, if they cannot.
+
+        `lists` has the comma-separated names of the outputs that a loop reads, at any size.
+        """
+        self.lists = lists.split(",")
         self.home = home
         self.prefix = "".join(c if c.isascii() and c.isalnum() else "_" for c in prefix)[-100:]
         self.refusal = refusal
@@ -407,7 +411,10 @@ class Writer:
         sizes = {
             name: len(name) + len(text.encode(errors="replace")) for name, text in texts.items()
         }
-        movable = [name for name in sizes if not name.startswith("signalbox_")]
+        sizes.update({name: 0 for name in self.lists if sizes.get(name, 0) > _OUTPUT_BYTES_MAX})
+        movable = [
+            name for name in sizes if not name.startswith("signalbox_") and name not in self.lists
+        ]
         for name in sorted(movable, key=lambda name: (name != "result", -sizes[name])):
             if sum(sizes.values()) > _OUTPUT_BYTES_MAX and sizes[name] > 200:
                 texts[name] = json.dumps(self._json(values[name]))

@@ -64,6 +64,7 @@ class Job(TypedDict, total=False):
     wait_for: WaitFor
     http: Http
     env: Mapping[str, object]
+    env_as_files: str | Sequence[str]
     secrets: Sequence[str] | Mapping[str, str]
     secret_files: Sequence[str] | Mapping[str, str]
     identity: str | Identity
@@ -172,6 +173,7 @@ class Defaults(TypedDict, total=False):
     retry: Literal["program", "statement"]
     retry_scope: Literal["program", "statement"]
     env: Mapping[str, object]
+    env_as_files: str | Sequence[str]
     secrets: Sequence[str] | Mapping[str, str]
     secret_files: Sequence[str] | Mapping[str, str]
     identity: str | Identity
@@ -226,6 +228,7 @@ class Hook(TypedDict, total=False):
     wait_for: WaitFor
     http: Http
     env: Mapping[str, object]
+    env_as_files: str | Sequence[str]
     secrets: Sequence[str] | Mapping[str, str]
     secret_files: Sequence[str] | Mapping[str, str]
     identity: str | Identity
@@ -452,6 +455,7 @@ class FunctionKeys(TypedDict, total=False):
     requirements: str
     datasource: str
     env: Mapping[str, object]
+    env_as_files: str | Sequence[str]
     secrets: Sequence[str] | Mapping[str, str]
     secret_files: Sequence[str] | Mapping[str, str]
     identity: str | Identity

@@ -35,7 +35,8 @@ def run(options: Options, params: Params) -> None:
             if result is not None or (
                 decorated and annotations.get("return", "") not in (None, "None")
             ):
-                write_outputs(result, decorated, home, options.get("no-results", ""))
+                lists = options.get("lists", "")
+                write_outputs(result, decorated, home, options.get("no-results", ""), lists)
         except exchange.ExchangeError as error:
             _fail(str(error))
 
@@ -96,9 +97,11 @@ def _call(function: Callable[..., Any], arguments: dict[str, Any]) -> object:
     return list(result) if isinstance(result, types.GeneratorType) else result
 
 
-def write_outputs(result: object, whole: bool = False, home: str = "", refusal: str = "") -> None:
+def write_outputs(
+    result: object, whole: bool = False, home: str = "", refusal: str = "", lists: str = ""
+) -> None:
     name = "-".join(os.environ.get("SIGNALBOX_" + each, "") for each in ("RUN", "TASK"))
-    outputs = exchange.Writer(home, name, refusal).outputs(result, whole)
+    outputs = exchange.Writer(home, name, refusal, lists).outputs(result, whole)
     try:
         lines = [f"{name}:={text}\n".encode() for name, text in outputs.items()]
     except ValueError as error:

@@ -12,6 +12,7 @@ import dev.signalbox.cli.text.Table;
 import dev.signalbox.cli.text.Table.Cell;
 import dev.signalbox.cli.text.Times;
 import dev.signalbox.core.expression.ValueNames;
+import dev.signalbox.core.run.OutputPlan;
 import dev.signalbox.core.text.ByteSizes;
 import java.time.Clock;
 import java.time.Duration;
@@ -316,12 +317,19 @@ public final class RunText {
 
   private static String message(Task task) {
     String own = task.getApproval().getOpen() ? "waits for approval" : task.getMessage();
-    return own + (own.isEmpty() || task.getValuesCount() == 0 ? "" : "; ") + outputs(task);
+    return own + (own.isEmpty() || outputs(task).isEmpty() ? "" : "; ") + outputs(task);
   }
 
   private static String outputs(Task task) {
     List<String> values = new ArrayList<>();
-    task.getValuesMap().forEach((name, value) -> values.add(name + "=" + value));
+    task.getValuesMap()
+        .forEach(
+            (name, value) ->
+                values.add(
+                    OutputPlan.isLarge(name, value)
+                        ? name + " (large; see --json)"
+                        : name + "=" + value));
+    task.getOmittedValuesList().forEach(name -> values.add(name + " (large; not loaded)"));
     return values.isEmpty() ? "" : "outputs: " + String.join(", ", values);
   }
 

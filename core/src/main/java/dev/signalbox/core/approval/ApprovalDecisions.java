@@ -52,7 +52,7 @@ public final class ApprovalDecisions {
     if (answer.approved() && problem.isPresent()) {
       return Step.rejected(ErrorCode.APPROVAL_INVALID, problem.get());
     }
-    if (RunSize.texts(answer.inputs()) > Outcome.VALUES_BYTES_MAX) {
+    if (RunSize.texts(answer.inputs()) > Outcome.SMALL_VALUES_BYTES_MAX) {
       return Step.rejected(ErrorCode.APPROVAL_INVALID, "the inputs exceed 16 KiB");
     }
     RunRules rules = step.rulesOf(run.id());

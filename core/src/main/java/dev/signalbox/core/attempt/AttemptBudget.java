@@ -36,7 +36,9 @@ final class AttemptBudget {
             : ownerOfNewState(state, run, task)
                 .flatMap(
                     name ->
-                        state.budget().rejection(name, Outcome.VALUES_BYTES_MAX, Purpose.GROWTH));
+                        state
+                            .budget()
+                            .rejection(name, Outcome.SMALL_VALUES_BYTES_MAX, Purpose.GROWTH));
     return stores.or(() -> state.budget().rejection(job, RunSize.ATTEMPT_BYTES, Purpose.PROGRESS));
   }
 

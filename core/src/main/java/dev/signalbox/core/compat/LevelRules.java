@@ -43,6 +43,7 @@ public record LevelRules(
           new OldFlow.Level2(),
           new OldFlow.Level3(),
           new OldFlow.Level4(),
+          new OldFlow.Level5(),
           new FlowRules());
   private static final List<RecoveryRules> RECOVERY =
       List.of(

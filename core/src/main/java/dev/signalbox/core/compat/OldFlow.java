@@ -3,6 +3,7 @@ package dev.signalbox.core.compat;
 import dev.signalbox.core.error.FrozenText;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.ActionCodec;
+import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.run.CommittedSql;
@@ -11,6 +12,7 @@ import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunEvent;
 import dev.signalbox.core.run.TaskState;
+import dev.signalbox.core.validation.SpecCheck;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -21,7 +23,51 @@ import java.util.function.Function;
 final class OldFlow {
   private OldFlow() {}
 
-  static class Level4 extends FlowRules {
+  /** An expanded job has the limits of a submitted one. */
+  static class Level5 extends FlowRules {
+    @Override
+    public long expansionBytesMax() {
+      return Bounds.SPEC_BYTES_MAX;
+    }
+
+    @Override
+    public long runBytesMax() {
+      return Bounds.SPEC_BYTES_MAX;
+    }
+
+    @Override
+    public boolean reindexesExpanded(Run run) {
+      return true;
+    }
+
+    @Override
+    public boolean marksCompleteItems() {
+      return false;
+    }
+
+    @Override
+    public int tasksMax() {
+      return Bounds.TASKS_MAX;
+    }
+
+    @Override
+    public long outputBytesMax() {
+      return 1024 * 1024;
+    }
+
+    @Override
+    public long bytesBeforeExpansion(JobSpec job) {
+      return 0;
+    }
+
+    @Override
+    public List<SpecCheck.Problem> problems(
+        JobSpec job, List<TaskSpec> changed, Map<String, String> params) {
+      return new SpecCheck(job, params).result();
+    }
+  }
+
+  static class Level4 extends Level5 {
     @Override
     public boolean forbidsRetry(TaskSpec task, Outcome outcome) {
       return CommittedSql.lostItsRows(task, outcome);

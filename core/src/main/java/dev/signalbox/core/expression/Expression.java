@@ -126,6 +126,11 @@ public record Expression(String path, @Nullable String fallback, List<Filter> fi
     };
   }
 
+  /** Whether the expression needs only the length of a whole value. */
+  public boolean counts(List<String> sources) {
+    return path.equals(name(sources)) && filters.equals(List.of(new Filter("length", "")));
+  }
+
   private String upToDot(int from) {
     int dot = path.indexOf('.', from);
     return dot < 0 ? path : path.substring(0, dot);

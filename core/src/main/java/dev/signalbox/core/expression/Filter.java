@@ -57,6 +57,10 @@ public record Filter(String name, String argument) {
     return valid ? Optional.of(new Filter(form.group(1), argument)) : Optional.empty();
   }
 
+  boolean needsList() {
+    return List.of("length", "min", "max", "join").contains(name);
+  }
+
   TypedValue apply(TypedValue value, Scope scope) throws ExpressionException {
     if (value.text().length() > CHARS_MAX) {
       throw unfit(value, "a value of at most 4 MiB");

@@ -6,6 +6,7 @@ import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.core.value.TypedValue;
+import dev.signalbox.core.value.ValueType;
 import dev.signalbox.core.value.Values;
 import java.util.List;
 import java.util.Map;
@@ -89,6 +90,11 @@ public final class Resolver {
         sources);
   }
 
+  /** Returns a resolver for the same task, after values have been loaded into it. */
+  public Resolver with(TaskSpec task, Values loaded) {
+    return of(task, new Scope(loaded, scope.declared(), scope.zone(), scope.rules()));
+  }
+
   Scope scope() {
     return scope;
   }
@@ -156,6 +162,11 @@ public final class Resolver {
     if (found.isEmpty() && fallback == null) {
       throw missing(key);
     }
+    Optional<StoredValue> stored =
+        found.filter(_ -> ValueNames.isOutput(key)).map(TypedValue::text).flatMap(StoredValue::in);
+    if (stored.isPresent()) {
+      return lengthOf(stored.get(), expression);
+    }
     List<String> fields =
         Stream.of(path.substring(name.length()).split("\\.", -1)).skip(1).toList();
     for (String field : fields) {
@@ -172,6 +183,9 @@ public final class Resolver {
             ? found.get()
             : found.filter(each -> !each.isNullOrEmpty()).orElse(TypedValue.untyped(fallback));
     value = scope.rules().withDeclaredType(scope, key, fields.size(), value);
+    if (fields.isEmpty() && isOneRowOfList(key, value, expression)) {
+      value = TypedValue.ofJson("[" + value.json() + "]");
+    }
     for (Filter filter : expression.filters()) {
       value = filter.apply(value, scope);
     }
@@ -179,6 +193,24 @@ public final class Resolver {
       throw new ExpressionException(path + " contains a NUL character");
     }
     return value;
+  }
+
+  /** Any other use can only come from a retry whose job has changed since the output was stored. */
+  private TypedValue lengthOf(StoredValue list, Expression expression) throws ExpressionException {
+    if (!expression.counts(sources) || list.items() == 0) {
+      throw new ExpressionException(
+          expression.path() + " is large, and was not stored for this use; run its task again");
+    }
+    return new TypedValue(Integer.toString(list.items()), ValueType.NUMBER);
+  }
+
+  /** A query that usually returns several rows may return one. */
+  private boolean isOneRowOfList(String key, TypedValue value, Expression expression) {
+    return !expression.filters().isEmpty()
+        && expression.filters().getFirst().needsList()
+        && values().isColumn(key)
+        && value.type() != ValueType.NULL
+        && !value.json().startsWith("[");
   }
 
   private ExpressionException missing(String name) {

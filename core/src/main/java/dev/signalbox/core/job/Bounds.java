@@ -12,6 +12,10 @@ public final class Bounds {
   public static final int NAME_CHARS_MAX = 128;
   public static final int TASKS_MAX = 10_000;
   public static final int NEEDS_MAX = 10_000;
+
+  /** The most tasks of a run, including those of its loops and nested jobs. */
+  public static final int RUN_TASKS_MAX = 60_000;
+
   public static final int PARAMS_MAX = 200;
   public static final int ENV_MAX = 500;
   public static final int PATH_BYTES_MAX = 4_096;

@@ -3,8 +3,8 @@ package dev.signalbox.core.job;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * A for-each loop. The task is expanded into one task per item, and then represents them all.
@@ -37,6 +37,10 @@ public record FanOut(String over, List<String> items, int atMost, String of) {
     return new FanOut("", items, atMost, "");
   }
 
+  public FanOut withAtMost(int other) {
+    return new FanOut(over, items, other, of);
+  }
+
   public boolean isNone() {
     return equals(NONE);
   }
@@ -56,23 +60,22 @@ public record FanOut(String over, List<String> items, int atMost, String of) {
     return of.equals(task);
   }
 
-  /** Creates one task per item, and adds the new names to those that are {@code taken}. */
-  public static List<TaskSpec> tasks(TaskSpec task, List<String> items, Set<String> taken) {
+  /** Creates one task per item. {@code take} reserves a name, unless another task has it. */
+  public static List<TaskSpec> tasks(TaskSpec task, List<String> items, Predicate<String> take) {
     List<TaskSpec> expanded = new ArrayList<>(items.size());
     for (String item : items) {
       String name = task.name() + "." + item;
-      for (int number = expanded.size() + 1; !Bounds.isName(name) || !taken.add(name); number++) {
+      for (int number = expanded.size() + 1; !Bounds.isName(name) || !take.test(name); number++) {
         name = task.name() + "." + number;
       }
-      TaskSpec copy = task(task, name, item);
-      expanded.add(
-          task.get(TaskOption.EXPRESSIONS) ? copy.with(TaskOption.ITEM, List.of(item)) : copy);
+      expanded.add(withItem(task.withName(name), item));
     }
     return expanded;
   }
 
-  private static TaskSpec task(TaskSpec task, String name, String item) {
-    TaskSpec copy = task.withName(name).mapTexts(text -> text.replace(ITEM, item));
+  public static TaskSpec withItem(TaskSpec task, String item) {
+    TaskSpec copy = task.mapTexts(text -> text.replace(ITEM, item));
+    copy = task.get(TaskOption.EXPRESSIONS) ? copy.with(TaskOption.ITEM, List.of(item)) : copy;
     if (task.action() instanceof Action.JobCall || task.action() instanceof Action.Wait) {
       return copy;
     }

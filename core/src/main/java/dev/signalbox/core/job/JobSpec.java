@@ -30,8 +30,8 @@ public record JobSpec(
     FullName.require("queue", queue);
     params = Bounds.copy(params);
     parameters = List.copyOf(parameters);
-    if (tasks.isEmpty() || tasks.size() > Bounds.TASKS_MAX) {
-      throw new IllegalArgumentException("a job has 1 to " + Bounds.TASKS_MAX + " tasks");
+    if (tasks.isEmpty() || tasks.size() > Bounds.RUN_TASKS_MAX) {
+      throw new IllegalArgumentException("a job has 1 to " + Bounds.RUN_TASKS_MAX + " tasks");
     }
   }
 
@@ -68,7 +68,7 @@ public record JobSpec(
   }
 
   public JobSpec withTasks(List<TaskSpec> others) {
-    TaskGraph graph = TaskGraph.of(others);
+    TaskGraph graph = tasks.changedTo(others);
     return new JobSpec(name, params, queue, timeoutMs, graph, parameters, assets, limits);
   }
 

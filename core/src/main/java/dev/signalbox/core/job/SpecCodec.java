@@ -67,7 +67,7 @@ public final class SpecCodec {
     var params = in.map();
     String queue = in.word();
     long timeoutMs = in.varint();
-    int count = in.count(Bounds.TASKS_MAX);
+    int count = in.count(Bounds.RUN_TASKS_MAX);
     List<TaskSpec> tasks = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
       tasks.add(readTask(in));

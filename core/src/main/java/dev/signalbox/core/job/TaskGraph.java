@@ -5,11 +5,8 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Deque;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.RandomAccess;
-import java.util.TreeMap;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -22,22 +19,43 @@ public final class TaskGraph extends AbstractList<TaskSpec> implements RandomAcc
   private final List<TaskSpec> tasks;
 
   /** Built lazily, because most jobs have one task. Racing threads build equal values. */
-  private volatile @Nullable Lookup lookup;
+  private volatile @Nullable TaskIndex lookup;
 
   private TaskGraph(List<TaskSpec> tasks) {
     this.tasks = tasks;
   }
 
-  /** {@code places} maps names to task indexes, by which {@code dependents} is indexed. */
-  private record Lookup(
-      Map<String, Integer> places,
-      List<List<Integer>> dependents,
-      Map<String, List<Integer>> readers,
-      boolean hasTeardowns,
-      boolean hasArtifacts) {}
-
   public static TaskGraph of(List<TaskSpec> tasks) {
     return tasks instanceof TaskGraph graph ? graph : new TaskGraph(List.copyOf(tasks));
+  }
+
+  /** A graph of other tasks, which reuses this one's index if few tasks differ. */
+  TaskGraph changedTo(List<TaskSpec> others) {
+    TaskGraph graph = of(others);
+    TaskIndex index = lookup;
+    if (index != null && graph.lookup == null) {
+      graph.lookup = index.updated(this, graph).orElse(null);
+    }
+    return graph;
+  }
+
+  /** The indexes of the tasks that are not the same objects in the earlier graph. */
+  @SuppressWarnings("ReferenceEquality") // Avoids a deep comparison of each task.
+  public List<Integer> differencesFrom(TaskGraph earlier) {
+    Object[] before = earlier.toArray();
+    Object[] after = toArray();
+    List<Integer> changed = new ArrayList<>();
+    for (int place = 0; place < after.length; place++) {
+      if (place >= before.length || before[place] != after[place]) {
+        changed.add(place);
+      }
+    }
+    return changed;
+  }
+
+  @Override
+  public Object[] toArray() {
+    return tasks.toArray();
   }
 
   @Override
@@ -55,18 +73,18 @@ public final class TaskGraph extends AbstractList<TaskSpec> implements RandomAcc
     if (tasks.size() == 1) {
       return tasks.getFirst().name().equals(name) ? 0 : -1;
     }
-    return lookup().places().getOrDefault(name, -1);
+    return lookup().place(name);
   }
 
   /** The indexes of the task's direct dependents, in order. */
   public List<Integer> dependents(int place) {
-    return tasks.size() == 1 ? List.of() : lookup().dependents().get(place);
+    return tasks.size() == 1 ? List.of() : lookup().dependents(place);
   }
 
   /** The indexes of the tasks that may read this task's outputs, possibly with duplicates. */
   public List<Integer> readers(int place) {
-    List<Integer> others = tasks.size() == 1 ? null : lookup().readers().get(get(place).name());
-    return others == null
+    List<Integer> others = tasks.size() == 1 ? List.of() : lookup().readers(get(place).name());
+    return others.isEmpty()
         ? dependents(place)
         : Stream.concat(dependents(place).stream(), others.stream()).toList();
   }
@@ -106,43 +124,21 @@ public final class TaskGraph extends AbstractList<TaskSpec> implements RandomAcc
     return tasks.size() == 1 ? hasArtifacts(tasks.getFirst()) : lookup().hasArtifacts();
   }
 
-  private static boolean hasArtifacts(TaskSpec task) {
+  static boolean hasArtifacts(TaskSpec task) {
     return !task.files().artifacts().isEmpty() || !task.files().inherited().isEmpty();
   }
 
-  private Lookup lookup() {
-    Lookup cached = lookup;
+  /** A lower bound for the size of all tasks, without their options. */
+  public long bytes() {
+    return lookup().bytes();
+  }
+
+  private TaskIndex lookup() {
+    TaskIndex cached = lookup;
     if (cached == null) {
-      cached = buildLookup();
+      cached = TaskIndex.of(tasks);
       lookup = cached;
     }
     return cached;
-  }
-
-  private Lookup buildLookup() {
-    Map<String, Integer> places = LinkedHashMap.newLinkedHashMap(tasks.size());
-    Map<String, List<Integer>> readers = new TreeMap<>();
-    List<List<Integer>> dependents = new ArrayList<>(tasks.size());
-    for (int place = 0; place < tasks.size(); place++) {
-      places.putIfAbsent(tasks.get(place).name(), place);
-      dependents.add(new ArrayList<>(0));
-      for (String source : get(place).get(TaskOption.READS)) {
-        readers.computeIfAbsent(get(place).sibling(source), _ -> new ArrayList<>()).add(place);
-      }
-    }
-    for (int place = 0; place < tasks.size(); place++) {
-      for (String need : tasks.get(place).needs()) {
-        Integer needed = places.get(need);
-        if (needed != null) {
-          dependents.get(needed).add(place);
-        }
-      }
-    }
-    return new Lookup(
-        places,
-        dependents,
-        readers,
-        tasks.stream().anyMatch(task -> !task.get(TaskOption.TEARS_DOWN).isEmpty()),
-        tasks.stream().anyMatch(TaskGraph::hasArtifacts));
   }
 }

@@ -16,7 +16,7 @@ import java.util.TreeSet;
 public final class TaskGroups {
   private final JobSpec job;
 
-  /** The number of items of each loop over a plain list. */
+  /** The number of items of each loop over a plain list. Counted on first use. */
   private final Map<String, Integer> itemCounts = new TreeMap<>();
 
   /** Maps each helper task generated from a SQL program with TO RUN to the original task. */
@@ -25,7 +25,7 @@ public final class TaskGroups {
   public TaskGroups(JobSpec job) {
     this.job = job;
     for (TaskSpec task : job.tasks()) {
-      itemCounts.merge(task.listLoop(), 1, Integer::sum);
+
       String stages = task.env().get(RunStage.EARLIER_VARIABLE);
       if (stages != null) {
         String nested = task.parent().isEmpty() ? "" : task.parent() + ".";
@@ -122,6 +122,9 @@ public final class TaskGroups {
    * job call or wait with such a name is not shown as a loop item.
    */
   private String shownLoop(TaskSpec task) {
+    if (itemCounts.isEmpty()) {
+      job.tasks().forEach(each -> itemCounts.merge(each.listLoop(), 1, Integer::sum));
+    }
     boolean lone =
         !task.fanOut().isOfItem()
             && itemCounts.getOrDefault(task.listLoop(), 0) < 2

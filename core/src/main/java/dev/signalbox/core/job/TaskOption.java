@@ -212,6 +212,18 @@ public final class TaskOption<T> implements Comparable<TaskOption<?>> {
   public static final TaskOption<Map<String, String>> EXPORTS =
       of(48, Feature.TASK_GROUPS, Map.of(), ByteReader::map, (names, out) -> out.map(names));
 
+  /** The task's loop item, if it has not been inserted into the task. At most one element. */
+  public static final TaskOption<List<StoredItem>> STORED_ITEM =
+      of(
+          49,
+          Feature.LARGE_LISTS,
+          List.of(),
+          in -> List.of(StoredItem.read(in)),
+          (item, out) -> item.getFirst().write(out));
+
+  /** The environment variables whose values are passed in files. */
+  public static final TaskOption<List<String>> ENV_AS_FILES = texts(50, Feature.LARGE_LISTS);
+
   private final TaggedFields.Field field;
   private final T fallback;
   private final Function<ByteReader, T> reader;

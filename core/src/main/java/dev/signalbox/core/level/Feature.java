@@ -140,6 +140,7 @@ public enum Feature {
   STRICT_REFERENCES(FeatureLevel.L6, "references in SQL, and to a run's job, URL and errors"),
   EXACT_LISTS(FeatureLevel.L6, "typed SQL outputs and lists"),
   ACCUMULATED_ARTIFACTS(FeatureLevel.L6, "the artifacts of all repetitions"),
+  LARGE_LISTS(FeatureLevel.L6, "large task outputs and loops, and env-as-files"),
   TASK_GROUPS(FeatureLevel.L6, "inline jobs, and the outputs of a job");
 
   private final FeatureLevel since;

@@ -22,6 +22,11 @@ public final class DecisionCodec {
 
   private DecisionCodec() {}
 
+  /** Omits the run, which a worker does not read. Each item of a loop would send all the others. */
+  public static byte[] encodeForWorker(Decision decision) {
+    return decision instanceof Decision.Accepted ? new byte[] {ACCEPTED} : encode(decision);
+  }
+
   public static byte[] encode(Decision decision) {
     ByteWriter out = new ByteWriter(128);
     switch (decision) {

@@ -112,6 +112,7 @@ final class Bases {
             .with(TaskOption.EXPRESSIONS, task.get(TaskOption.EXPRESSIONS))
             .with(TaskOption.SQL_REFERENCES, task.get(TaskOption.SQL_REFERENCES))
             .with(TaskOption.DATASOURCE, task.get(TaskOption.DATASOURCE))
+            .with(TaskOption.ENV_AS_FILES, task.get(TaskOption.ENV_AS_FILES))
             .with(TaskOption.REPEAT, task.get(TaskOption.REPEAT))
             .with(TaskOption.STATE_KEY, task.get(TaskOption.STATE_KEY)));
   }

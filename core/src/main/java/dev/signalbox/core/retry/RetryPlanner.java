@@ -147,6 +147,7 @@ public final class RetryPlanner {
 
   private final ResultChanges changes;
   private final boolean tracksChanges;
+  private final boolean marksCompleteItems;
   private Run trial;
   private TaskGroups groups;
 
@@ -164,7 +165,27 @@ public final class RetryPlanner {
     chosen = new TreeSet<>(selection.tasks());
     groups = new TaskGroups(next.spec());
     Reuse reuse = new Reuse(assumed, forced(next.spec()), Set.of(), Map.of());
-    trial = Run.submitted(TRIAL_ID, next.withOrigin(next.origin().withReuse(reuse)), 0, 0);
+    trial =
+        Run.submitted(
+            TRIAL_ID,
+            next.withFormOf(next.spec().mapTasks(RetryPlanner::withHighestLimit))
+                .withOrigin(next.origin().withReuse(reuse)),
+            0,
+            0);
+    marksCompleteItems = context.rules().flow().marksCompleteItems();
+  }
+
+  private static boolean isLimitedJobLoop(TaskSpec task) {
+    return task.fanOut().atMost() > 0
+        && task.action() instanceof Action.NestedJob
+        && !task.isRound();
+  }
+
+  /** Lets the trial expand all items at once. The limit has no effect on their results. */
+  private static TaskSpec withHighestLimit(TaskSpec task) {
+    return isLimitedJobLoop(task)
+        ? task.withFanOut(task.fanOut().withAtMost(Integer.MAX_VALUE))
+        : task;
   }
 
   /** {@code next} has the whole job, and {@code earlier} is a {@link RetryFamily#chain}. */
@@ -496,6 +517,14 @@ public final class RetryPlanner {
     IntStream.range(0, trial.tasks().size())
         .filter(task -> anyNeed(task, working))
         .forEach(afterWork::set);
+    BitSet open = mayRun();
+    open.or(stale);
+    open.or(altered);
+    IntStream.range(0, trial.tasks().size())
+        .filter(task -> marksCompleteItems && !open.get(task))
+        .mapToObj(trial::taskSpec)
+        .filter(task -> isLimitedJobLoop(task) && task.standsForOthers())
+        .forEach(task -> checkpoints.put(task.name(), Reuse.COMPLETE));
     return new Plan(
         new Reuse(results, forced(job), added, checkpoints),
         work(running::get),

@@ -1,6 +1,7 @@
 package dev.signalbox.core.run;
 
 import dev.signalbox.core.expression.References;
+import dev.signalbox.core.expression.StoredValue;
 import dev.signalbox.core.expression.ValueNames;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Artifact;
@@ -258,11 +259,17 @@ public final class Artifacts {
       reuse
           .results()
           .values()
-          .forEach(each -> Optional.ofNullable(each.artifacts()).ifPresent(action));
+          .forEach(
+              each -> {
+                Optional.ofNullable(each.artifacts()).ifPresent(action);
+                StoredValue.forEachBlob(each.values(), action);
+              });
     }
     for (int task = 0; task < run.tasks().size(); task++) {
       run.taskSpec(task).files().inherited().forEach(each -> action.accept(each.archive()));
       stored(run, task).forEach(action);
+      run.task(task).attempts().forEach(each -> StoredValue.forEachBlob(each.values(), action));
+      run.taskSpec(task).get(TaskOption.STORED_ITEM).forEach(item -> action.accept(item.list()));
     }
   }
 }

@@ -58,12 +58,12 @@ record AttemptRules(Run run, int task, long nowMs, RunContext context) {
     Reuse reuse = run.submission().origin().reuse();
     long reused = reuse == null ? 0 : reuse.valuesBytes();
     long bytes = reused + run.tasks().valuesBytes() + Tasks.bytes(outcome.values());
-    if (bytes <= Outcome.RUN_VALUES_BYTES_MAX) {
+    if (bytes <= context.rules().flow().outputBytesMax()) {
       return outcome;
     }
     return Outcome.failed(
         ErrorCode.TASK_OUTPUTS_TOO_LARGE,
-        context.rules().texts().outputsTooLarge(Outcome.RUN_VALUES_BYTES_MAX));
+        context.rules().texts().outputsTooLarge(context.rules().flow().outputBytesMax()));
   }
 
   /** The attempt's end must already be recorded. {@code random}, 0 to 1, jitters a retry. */

@@ -5,6 +5,7 @@ import dev.signalbox.core.expression.Expression;
 import dev.signalbox.core.expression.ExpressionException;
 import dev.signalbox.core.expression.JobParameters;
 import dev.signalbox.core.expression.Resolver;
+import dev.signalbox.core.expression.StoredValue;
 import dev.signalbox.core.expression.ValueNames;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Assets;
@@ -12,13 +13,13 @@ import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.FanOut;
 import dev.signalbox.core.job.FileSpec;
 import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.job.StoredItem;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.Trigger;
 import dev.signalbox.core.job.TriggerRule;
 import dev.signalbox.core.text.JsonArray;
 import dev.signalbox.core.text.Quoting;
-import dev.signalbox.core.validation.SpecCheck;
 import dev.signalbox.core.validation.SpecCheck.Problem;
 import dev.signalbox.core.validation.TaskSize;
 import dev.signalbox.core.validation.Variables;
@@ -49,25 +50,28 @@ final class Expansion {
     }
   }
 
-  private static final String TOO_LARGE =
-      "the run's tasks together would have more than the "
-          + Bounds.SPEC_BYTES_MAX
-          + " bytes allowed; use fewer items, or move long scripts and arguments into assets";
-
   private final Run run;
   private final RunContext context;
   private final List<TaskSpec> tasks;
-  private final Set<String> names = new LinkedHashSet<>();
+  private final Set<String> addedNames = new LinkedHashSet<>();
   private final Map<Integer, String> rejected = new TreeMap<>();
 
-  /** A lower bound for the size of the tasks that were added. */
+  /** A lower bound for the size of the tasks. */
   private long bytes;
 
   Expansion(Run run, RunContext context) {
     this.run = run;
     this.context = context;
     this.tasks = new ArrayList<>(run.spec().tasks());
-    tasks.forEach(task -> names.add(task.name()));
+    bytes = context.rules().flow().bytesBeforeExpansion(run.spec());
+  }
+
+  private boolean isTaken(String name) {
+    return run.spec().indexOf(name) >= 0 || addedNames.contains(name);
+  }
+
+  private boolean take(String name) {
+    return !isTaken(name) && addedNames.add(name);
   }
 
   /** The error for each task that could not be expanded, keyed by task index. */
@@ -90,11 +94,14 @@ final class Expansion {
         rejected.put(index, code(items).message(String.valueOf(e.getMessage())));
       }
       if (isTooLarge()) {
-        return rejectAll(due, TOO_LARGE);
+        return rejectAll(due, tooLarge());
       }
     }
     JobSpec job = run.spec().withTasks(tasks);
-    List<Problem> problems = new SpecCheck(job, run.submission().effectiveParams()).result();
+    List<TaskSpec> changed = new ArrayList<>(tasks.subList(run.tasks().size(), tasks.size()));
+    due.forEach(index -> changed.add(tasks.get(index)));
+    List<Problem> problems =
+        context.rules().flow().problems(job, changed, run.submission().effectiveParams());
     return problems.isEmpty() ? job : rejectAll(due, problems.getFirst().toString());
   }
 
@@ -108,8 +115,14 @@ final class Expansion {
   private void reserve(long more) throws ExpansionFailure {
     bytes += more;
     if (isTooLarge()) {
-      throw new ExpansionFailure(TOO_LARGE);
+      throw new ExpansionFailure(tooLarge());
     }
+  }
+
+  private String tooLarge() {
+    return "the run's tasks together would have more than the "
+        + context.rules().flow().runBytesMax()
+        + " bytes allowed; use fewer items, or move long scripts and arguments into assets";
   }
 
   private boolean isTooLarge() {
@@ -122,28 +135,31 @@ final class Expansion {
 
   /** Adds a task for each item of the loop, and returns the replacement for the loop's task. */
   private TaskSpec forItems(TaskSpec one, Resolver inputs) throws ExpansionFailure {
-    List<String> items = items(one, inputs);
-    if (tasks.size() + items.size() > Bounds.TASKS_MAX) {
+    Optional<StoredValue> stored =
+        OutputPlan.workerList(one)
+            .flatMap(inputs.values()::text)
+            .flatMap(StoredValue::in)
+            .filter(list -> list.items() > 0);
+    List<String> items = stored.isEmpty() ? items(one, inputs) : List.of();
+    int count = stored.map(StoredValue::items).orElse(items.size());
+    int tasksMax = context.rules().flow().tasksMax();
+    if (tasks.size() + count > tasksMax) {
       throw new ExpansionFailure(
-          "with " + items.size() + " items the run has more than " + Bounds.TASKS_MAX + " tasks");
+          "with " + count + " items the run has more than " + tasksMax + " tasks");
     }
-    if (!Bounds.isName(one.name() + "." + Bounds.TASKS_MAX)) {
+    if (!Bounds.isName(one.name() + "." + tasksMax)) {
       throw new ExpansionFailure("the task's name is too long to be counted for each item");
     }
     FanOut done = new FanOut("", List.of(), one.fanOut().atMost(), one.name());
     TaskSpec plain = one.withFanOut(done).withListLoop("").withWhen(one.when().withCondition(""));
-    if (!one.fanOut().over().isEmpty() && list(one, inputs).type() == ValueType.JSON) {
+    if (stored.isPresent()
+        || (!one.fanOut().over().isEmpty() && list(one, inputs).type() == ValueType.JSON)) {
       plain = plain.with(TaskOption.TYPED_ITEMS, true);
     }
-    reserve(TaskSize.ofCopies(plain, items));
-    List<TaskSpec> expanded = FanOut.tasks(plain, items, names);
-    if (one.action() instanceof Action.JobCall && context.rules().flow().recordsItems()) {
-      // Record the item, so that nested tasks store their values by item and not by list position.
-      for (int i = 0; i < expanded.size(); i++) {
-        expanded.set(i, expanded.get(i).with(TaskOption.ITEM, List.of(items.get(i))));
-      }
-    }
-    if (plain.get(TaskOption.TYPED_ITEMS)
+    List<TaskSpec> expanded =
+        stored.isPresent() ? withStoredItems(plain, stored.get()) : withItems(plain, items);
+    if (stored.isEmpty()
+        && plain.get(TaskOption.TYPED_ITEMS)
         && !one.fanOut().over().isEmpty()
         && context.rules().values().of(one).refinesItems()) {
       markStrings(expanded, list(one, inputs).text());
@@ -163,6 +179,33 @@ final class Expansion {
         .withWhen(expanded.isEmpty() ? TriggerRule.ALL_SUCCEEDED : TriggerRule.NONE_FAILED);
   }
 
+  private List<TaskSpec> withItems(TaskSpec task, List<String> items) throws ExpansionFailure {
+    reserve(TaskSize.ofCopies(task, items));
+    List<TaskSpec> expanded = FanOut.tasks(task, items, this::take);
+    if (task.action() instanceof Action.JobCall && context.rules().flow().recordsItems()) {
+      // Record the item, so that nested tasks store their values by item and not by list position.
+      for (int i = 0; i < expanded.size(); i++) {
+        expanded.set(i, expanded.get(i).with(TaskOption.ITEM, List.of(items.get(i))));
+      }
+    }
+    return expanded;
+  }
+
+  private List<TaskSpec> withStoredItems(TaskSpec task, StoredValue list) throws ExpansionFailure {
+    reserve(list.items() * TaskSize.of(task));
+    List<TaskSpec> expanded = new ArrayList<>(list.items());
+    for (int number = 1; expanded.size() < list.items(); number++) {
+      String name = task.name() + "." + number;
+      if (take(name)) {
+        expanded.add(
+            task.withName(name)
+                .with(
+                    TaskOption.STORED_ITEM, List.of(new StoredItem(list.blob(), expanded.size()))));
+      }
+    }
+    return expanded;
+  }
+
   /** Makes each repetition of a nested job follow the previous one until the condition holds. */
   private static void chainRounds(List<TaskSpec> rounds, String until) {
     Trigger again = new Trigger(TriggerRule.ALL_SUCCEEDED, "!(" + until + ")");
@@ -178,9 +221,7 @@ final class Expansion {
     Map<String, String> json = JsonArray.fields(list).orElse(Map.of());
     for (int i = 0; i < items.size(); i++) {
       TypedValue item = TypedValue.ofJson(json.getOrDefault(Integer.toString(i), "null"));
-      if (list.strip().startsWith("[")
-          && item.type() == ValueType.TEXT
-          && JsonArray.isJson(item.text())) {
+      if (list.strip().startsWith("[") && item.isTextLikeJson()) {
         items.set(i, items.get(i).with(TaskOption.TEXT_ITEM, true));
       }
     }
@@ -256,7 +297,8 @@ final class Expansion {
       expanded.add(
           within(one, context.rules().recoveryOf(task).withJobTimeout(task, registered.spec())));
       size += TaskSize.of(expanded.getLast());
-      if (size > FlowRules.GENERATED_BYTES_MAX) {
+      if (size
+          > Math.max(FlowRules.GENERATED_BYTES_MAX, context.rules().flow().expansionBytesMax())) {
         // Stop early: reserve throws at this size. Generated tasks copy the calling task's
         // dependencies, so even one nested job can grow beyond the limit.
         reserve(size);
@@ -343,16 +385,17 @@ final class Expansion {
   }
 
   private void accept(List<TaskSpec> expanded) throws ExpansionFailure {
-    if (tasks.size() + expanded.size() > Bounds.TASKS_MAX) {
-      throw new ExpansionFailure("the run would have more than " + Bounds.TASKS_MAX + " tasks");
+    if (tasks.size() + expanded.size() > context.rules().flow().tasksMax()) {
+      throw new ExpansionFailure(
+          "the run would have more than " + context.rules().flow().tasksMax() + " tasks");
     }
     for (TaskSpec task : expanded) {
-      if (names.contains(task.name())) {
+      if (isTaken(task.name())) {
         throw new ExpansionFailure(
             "the run has a task " + task.name() + " already; rename one of them");
       }
     }
-    expanded.forEach(task -> names.add(task.name()));
+    expanded.forEach(task -> addedNames.add(task.name()));
     tasks.addAll(expanded);
   }
 }

@@ -14,7 +14,20 @@ final class FanOutLimit {
   /** Whether the item is beyond the limit, and must wait for an earlier item to end. */
   static boolean waits(Run run, int task) {
     int atMost = run.taskSpec(task).fanOut().atMost();
-    return atMost > 0 && task >= atMost && together(run, task, task - atMost);
+    if (atMost == 0 || task < atMost || !together(run, task, task - atMost)) {
+      return false;
+    }
+    if (run.submission().origin().reuse() == null) {
+      return true;
+    }
+    // A retry takes the limit off the items that have nothing to run.
+    int ahead = 0;
+    for (int other = task - 1;
+        other >= 0 && ahead < atMost && together(run, task, other);
+        other--) {
+      ahead += run.taskSpec(other).fanOut().atMost() > 0 ? 1 : 0;
+    }
+    return ahead == atMost;
   }
 
   /**
@@ -30,6 +43,7 @@ final class FanOutLimit {
     while (next < run.tasks().size() && together(run, ended, next)) {
       if (run.task(next).state() == TaskState.WAITING
           && !run.taskSpec(next).standsForOthers()
+          && run.taskSpec(next).fanOut().atMost() > 0
           && !expanding.contains(next)) {
         return OptionalInt.of(next);
       }
@@ -41,7 +55,7 @@ final class FanOutLimit {
   private static boolean together(Run run, int task, int other) {
     FanOut fanOut = run.taskSpec(task).fanOut();
     return !fanOut.isDue()
-        && fanOut.equals(run.taskSpec(other).fanOut())
+        && fanOut.of().equals(run.taskSpec(other).fanOut().of())
         && !fanOut.standsForOthers(run.taskSpec(task).name())
         && !fanOut.standsForOthers(run.taskSpec(other).name());
   }

@@ -6,6 +6,7 @@ import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskGroups;
 import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.validation.SpecCheck;
 import dev.signalbox.core.validation.TaskSize;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +14,12 @@ import java.util.function.Function;
 
 /** Rules for ending attempts, expanding loops and nested jobs, and manually set task outcomes. */
 public class FlowRules {
+  /**
+   * The maximum size of a run's expanded tasks. Each server derives them, so no log entry holds
+   * them.
+   */
+  public static final int RUN_BYTES_MAX = 32 * 1024 * 1024;
+
   /**
    * The most bytes of tasks that expanding loops and nested jobs may generate in memory before the
    * job's real size limit is checked.
@@ -49,7 +56,45 @@ public class FlowRules {
   }
 
   public long expansionBytesMax() {
-    return Bounds.SPEC_BYTES_MAX;
+    return RUN_BYTES_MAX;
+  }
+
+  /** The size limit of an expanded job, for its error message. */
+  public long runBytesMax() {
+    return RUN_BYTES_MAX;
+  }
+
+  /**
+   * An expansion changes only waiting tasks, which the ready queues do not hold once a run has
+   * started.
+   */
+  public boolean reindexesExpanded(Run run) {
+    return run.state() == RunState.QUEUED;
+  }
+
+  /** Whether a retry can use {@link Reuse#COMPLETE}. */
+  public boolean marksCompleteItems() {
+    return true;
+  }
+
+  public int tasksMax() {
+    return Bounds.RUN_TASKS_MAX;
+  }
+
+  /** The maximum total size of the outputs that a run has in the log, including their names. */
+  public long outputBytesMax() {
+    return 16 * 1024 * 1024;
+  }
+
+  /** The bytes that count toward {@link #expansionBytesMax} before an expansion adds any. */
+  public long bytesBeforeExpansion(JobSpec job) {
+    return job.tasks().bytes();
+  }
+
+  /** Validates a job after an expansion has added or replaced the {@code changed} tasks. */
+  public List<SpecCheck.Problem> problems(
+      JobSpec job, List<TaskSpec> changed, Map<String, String> params) {
+    return SpecCheck.ofExpansion(job, changed);
   }
 
   /** The size to reserve before a nested job's tasks are generated. */

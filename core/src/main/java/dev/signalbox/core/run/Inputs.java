@@ -46,6 +46,25 @@ public record Inputs(Run run, ValueRules rules) {
 
   Values of(int task) {
     TaskSpec reader = run.taskSpec(task);
+    Values all = visibleTo(task);
+    // Otherwise each item of a long list would be sent the whole list.
+    return !reader.fanOut().isOfItem()
+        ? all
+        : all.filter(
+            name ->
+                !ValueNames.isOutput(name)
+                    || !OutputPlan.isLarge(name, all.text(name).orElse(""))
+                    || mayRead(reader, name));
+  }
+
+  private static boolean mayRead(TaskSpec reader, String output) {
+    return Artifacts.outputsReadBy(reader).contains(output)
+        || reader.action().code().stream().anyMatch(code -> code.contains(output))
+        || !(reader.files().sqlFile().isEmpty() || reader.get(TaskOption.STRICT_REFERENCES));
+  }
+
+  private Values visibleTo(int task) {
+    TaskSpec reader = run.taskSpec(task);
     Values basic = parametersAndOutputs(task);
     boolean isSql = reader.action() instanceof Action.Database;
     if (!isSql && !RunMetadata.isReadBy(reader)) {
@@ -72,7 +91,8 @@ public record Inputs(Run run, ValueRules rules) {
   /** Adds the loop item and fully named parameters for SQL, which cannot read the environment. */
   private static void addSqlVariables(TaskSpec reader, Values basic, Values.Builder all) {
     String item = reader.env().get(FanOut.VARIABLE);
-    if (item != null) {
+    // A separate worker has received the item with its exact type.
+    if (item != null && !basic.has("run.id")) {
       TypedValue text = TypedValue.untyped(item);
       all.put(ITEM, reader.get(TaskOption.TYPED_ITEMS) ? text.structured() : text);
     }
@@ -138,6 +158,10 @@ public record Inputs(Run run, ValueRules rules) {
     String prefix = ValueNames.outputsOf(name);
     all.putText(prefix + "state", stateOf(source));
     addOutputs(source, prefix, all);
+    if (run.taskSpec(source).action() instanceof Action.Sql
+        && run.taskSpec(source).get(TaskOption.TYPED_VALUES)) {
+      all.markColumns(prefix);
+    }
     if (Upstream.isLoop(run.taskSpec(source)) && run.task(source).state().terminal()) {
       for (String reference : Artifacts.outputsReadBy(reader)) {
         if (ValueNames.taskOf(reference).equals(name) && !all.has(reference)) {

@@ -30,6 +30,8 @@ public final class ItemHash {
     for (int at = task; at >= 0; at = run.spec().indexOf(run.taskSpec(at).parent())) {
       TaskSpec spec = run.taskSpec(at);
       String item = spec.env().get(FanOut.VARIABLE);
+      spec.get(TaskOption.STORED_ITEM)
+          .forEach(stored -> items.append(stored.list().sha256()).append(stored.index()));
       if (item != null) {
         items.append(item);
       } else if (spec.get(TaskOption.EXPRESSIONS) && spec.fanOut().isOfItem()) {

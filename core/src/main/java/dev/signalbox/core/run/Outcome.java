@@ -27,11 +27,13 @@ public record Outcome(
     @Nullable Blob artifacts,
     long outputBytes,
     Usage usage) {
-  /** The maximum size of one attempt's task outputs, as the attempt wrote them. */
-  public static final int VALUES_BYTES_MAX = 16 * 1024;
+  /**
+   * The maximum size of one attempt's task outputs, as the attempt wrote them. It fits a log entry.
+   */
+  public static final int VALUES_BYTES_MAX = 3_000_000;
 
-  /** The maximum total size of the output names and values of all attempts in a run. */
-  public static final int RUN_VALUES_BYTES_MAX = 1024 * 1024;
+  /** A longer output is a large one. This also limits task state and the inputs of an approval. */
+  public static final int SMALL_VALUES_BYTES_MAX = 16 * 1024;
 
   public Outcome {
     if (!state.terminal()) {

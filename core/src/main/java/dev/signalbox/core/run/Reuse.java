@@ -45,6 +45,9 @@ public final class Reuse {
     SKIPPED_ITSELF
   }
 
+  /** The checkpoint of a loop item whose nested job has nothing to run. */
+  public static final String COMPLETE = "complete";
+
   private static final TaggedFields.Schema FIELDS = new TaggedFields.Schema();
   private static final TaggedFields.Field TERMS = FIELDS.field(1, Feature.RECOVERY);
 
@@ -238,6 +241,10 @@ public final class Reuse {
     String statement = checkpoints.get(task.name());
     if (statement == null || task.action() instanceof Action.PythonProgram) {
       return changed;
+    }
+    if (statement.equals(COMPLETE)) {
+      // Such items expand together. Thousands of single expansions would block the state machine.
+      return changed.withFanOut(task.fanOut().withAtMost(0));
     }
     Map<String, String> env = new TreeMap<>(task.env());
     env.put(SqlSteps.FROM_VARIABLE, statement);

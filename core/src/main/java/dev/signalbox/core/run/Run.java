@@ -12,7 +12,6 @@ import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.TriggerRule;
 import dev.signalbox.core.value.Values;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -358,11 +357,7 @@ public record Run(
 
   /** Returns a copy with the expanded spec. The added tasks are WAITING. */
   public Run with(JobSpec more) {
-    List<Task> all = new ArrayList<>(tasks);
-    while (all.size() < more.tasks().size()) {
-      all.add(Task.WAITING);
-    }
-    return with(more, Tasks.of(all), changes);
+    return with(more, tasks.grownTo(more.tasks().size()), changes);
   }
 
   public Run with(int taskIndex, Task task, Change change) {

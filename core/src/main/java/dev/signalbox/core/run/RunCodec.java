@@ -132,7 +132,7 @@ public final class RunCodec {
     StopCause stop = in.oneOf(StopCause.values());
     String message = in.string();
     List<Task> tasks = new ArrayList<>();
-    for (int count = in.count(Bounds.TASKS_MAX); count > 0; count--) {
+    for (int count = in.count(Bounds.RUN_TASKS_MAX); count > 0; count--) {
       tasks.add(readTask(in));
     }
     if (tasks.size() != spec.tasks().size()) {

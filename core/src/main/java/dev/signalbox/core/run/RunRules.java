@@ -9,7 +9,9 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -219,13 +221,14 @@ public final class RunRules {
       return;
     }
     Deque<Integer> unsettled = new ArrayDeque<>(ended);
+    Map<Integer, Integer> open = new TreeMap<>();
     while (!unsettled.isEmpty() || !dueToExpand.isEmpty()) {
       if (unsettled.isEmpty()) {
         unsettled.addAll(expandTasks());
         continue;
       }
       int over = unsettled.remove();
-      for (int task : Triggers.affected(run, over)) {
+      for (int task : Triggers.affected(run, over, open)) {
         if (run.task(task).state() == TaskState.WAITING && endsBefore(task)) {
           unsettled.add(task);
         }
@@ -365,7 +368,7 @@ public final class RunRules {
     Expansion expansion = new Expansion(run, context);
     int before = run.tasks().size();
     JobSpec more = expansion.of(due);
-    long addedBytes = RunSize.of(more) - RunSize.of(run.spec());
+    long addedBytes = RunSize.growth(run.spec(), more);
     Optional<String> full =
         context.budget().rejection(run.spec().name(), addedBytes, StateBudget.Purpose.PROGRESS);
     if (full.isPresent()) {

@@ -69,16 +69,39 @@ public final class RunSize {
       bytes += OPTION_BYTES + HeapSize.of(parameter.help()) + HeapSize.of(parameter.choices());
     }
     for (TaskSpec task : spec.tasks()) {
-      bytes += TASK_BYTES + HeapSize.of(task.name()) + HeapSize.of(task.needs());
-      bytes += HeapSize.of(task.env()) + HeapSize.of(task.workdir()) + action(task.action());
-      if (!task.options().isEmpty()) {
-        bytes += (long) OPTION_BYTES * task.options().size();
-        bytes += 2 * TaskOption.bytes(task.withFiles(FileSpec.NONE));
-      }
-      bytes += HeapSize.of(task.runsOn()) + HeapSize.of(task.when().condition());
-      bytes += task.container().isNone() ? 0 : HeapSize.of(task.container().texts());
-      bytes += HeapSize.of(task.fanOut().items());
+      bytes += of(task);
     }
+    return bytes;
+  }
+
+  /** The bytes that an expansion adds to a run's job. */
+  static long growth(JobSpec before, JobSpec after) {
+    long bytes = 0;
+    for (int i : after.tasks().differencesFrom(before.tasks())) {
+      bytes +=
+          of(after.tasks().get(i)) - (i < before.tasks().size() ? of(before.tasks().get(i)) : 0);
+    }
+    return bytes;
+  }
+
+  /** The bytes that an expansion adds to a run. */
+  public static long growth(Run before, Run after) {
+    return before.tasks().size() == before.submission().spec().tasks().size()
+        ? of(after) - of(before)
+        : growth(before.spec(), after.spec())
+            + of(Task.WAITING) * (after.tasks().size() - before.tasks().size());
+  }
+
+  private static long of(TaskSpec task) {
+    long bytes = TASK_BYTES + HeapSize.of(task.name()) + HeapSize.of(task.needs());
+    bytes += HeapSize.of(task.env()) + HeapSize.of(task.workdir()) + action(task.action());
+    if (!task.options().isEmpty()) {
+      bytes += (long) OPTION_BYTES * task.options().size();
+      bytes += 2 * TaskOption.bytes(task.withFiles(FileSpec.NONE));
+    }
+    bytes += HeapSize.of(task.runsOn()) + HeapSize.of(task.when().condition());
+    bytes += task.container().isNone() ? 0 : HeapSize.of(task.container().texts());
+    bytes += HeapSize.of(task.fanOut().items());
     return bytes;
   }
 

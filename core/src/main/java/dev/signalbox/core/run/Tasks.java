@@ -51,6 +51,14 @@ public final class Tasks extends AbstractList<Task> implements RandomAccess {
         valuesBytes + valuesBytes(task) - valuesBytes(before));
   }
 
+  Tasks grownTo(int size) {
+    List<Task> grown = all;
+    while (grown.size() < size) {
+      grown = SharedList.grown(grown, Task.WAITING);
+    }
+    return new Tasks(grown, open + grown.size() - all.size(), running, attempts, valuesBytes);
+  }
+
   private static int open(Task task) {
     return task.state().terminal() ? 0 : 1;
   }

@@ -14,7 +14,9 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 
 /** Decides whether a task may start, from its trigger rule and its dependencies. */
 public final class Triggers {
@@ -43,15 +45,18 @@ public final class Triggers {
 
   private Triggers() {}
 
-  /** The tasks to re-evaluate now that the given task has ended. */
-  static List<Integer> affected(Run run, int ended) {
+  /**
+   * The tasks to re-evaluate now that the given task has ended. {@code open} remembers, between
+   * calls, a dependency that each task was found waiting for.
+   */
+  static List<Integer> affected(Run run, int ended, Map<Integer, Integer> open) {
     TaskState state = run.task(ended).state();
     List<Integer> affected = new ArrayList<>();
     for (int task : run.spec().tasks().dependents(ended)) {
       boolean allMustEnd =
           !state.failure() || run.taskSpec(task).when().rule() != TriggerRule.ALL_SUCCEEDED;
       if (run.task(task).state() == TaskState.WAITING
-          && (!(allMustEnd && waitsForAnother(run, task)) || startsEarly(run, task, ended))) {
+          && (!(allMustEnd && waitsForAnother(run, task, open)) || startsEarly(run, task, ended))) {
         affected.add(task);
       } else if (Upstream.isLoop(run.taskSpec(task))) {
         run.spec().tasks().dependents(task).stream()
@@ -96,9 +101,13 @@ public final class Triggers {
   }
 
   /** Checks in reverse: tasks start in order, so the last dependency usually ends last. */
-  private static boolean waitsForAnother(Run run, int task) {
-    for (String need : run.taskSpec(task).needs().reversed()) {
-      if (!state(run, need).terminal()) {
+  private static boolean waitsForAnother(Run run, int task, Map<Integer, Integer> open) {
+    List<String> needs = run.taskSpec(task).needs();
+    int first = open.getOrDefault(task, needs.size() - 1);
+    for (int i = 0; i < needs.size(); i++) {
+      int at = Math.floorMod(first - i, needs.size());
+      if (!state(run, needs.get(at)).terminal()) {
+        open.put(task, at);
         return true;
       }
     }
@@ -187,7 +196,7 @@ public final class Triggers {
   /** Skips a task only after all dependencies end, so the reason is the same in any order. */
   private static Verdict byResults(Run run, int task) {
     TaskSpec spec = run.taskSpec(task);
-    boolean waits = waitsForAnother(run, task);
+    boolean waits = waitsForAnother(run, task, new TreeMap<>());
     if (waits && !spec.when().rule().startsEarly()) {
       return WAIT;
     }

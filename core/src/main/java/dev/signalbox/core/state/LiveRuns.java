@@ -50,7 +50,7 @@ final class LiveRuns {
   void change(Run before, Run after, RunEvent event) {
     int task = RunEvolution.taskOf(event);
     if (event instanceof RunEvent.TasksExpanded) {
-      charge(after, RunSize.of(after) - RunSize.of(before), 0);
+      charge(after, RunSize.growth(before, after), 0);
     } else if (task != RunEvolution.WHOLE_RUN) {
       charge(after, RunSize.of(after.task(task)) - RunSize.of(before.task(task)), 0);
     }

@@ -416,6 +416,10 @@ public final class State implements AttemptView, LineageView, SettingView {
     Run before = run(event.run()).orElseThrow();
     int task = RunEvolution.taskOf(event);
     Run after = RunEvolution.evolve(before, event);
+    if (event instanceof RunEvent.TasksExpanded && !rules().flow().reindexesExpanded(before)) {
+      runs.change(before, after, event);
+      return after;
+    }
     if (event instanceof RunEvent.AttemptAssigned assigned) {
       nextFence = assigned.fence() + 1;
     }

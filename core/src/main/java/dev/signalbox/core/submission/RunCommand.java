@@ -2,8 +2,11 @@ package dev.signalbox.core.submission;
 
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
+import dev.signalbox.core.codec.Deflated;
 import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.run.FlowRules;
 import dev.signalbox.core.run.RunCodec;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.StopCause;
@@ -15,6 +18,10 @@ import org.jspecify.annotations.Nullable;
 public sealed interface RunCommand extends Command {
   record SubmitRun(Submission submission) implements RunCommand {
     private static final int TAG = 1;
+    private static final int COMPRESSED = 59;
+
+    /** A log entry's limit. The results that a retry of a long loop reuses can exceed it. */
+    private static final int PLAIN_BYTES_MAX = 3 * 1024 * 1024;
 
     public SubmitRun {
       submission = submission.brief();
@@ -22,6 +29,14 @@ public sealed interface RunCommand extends Command {
 
     @Override
     public void write(ByteWriter out) {
+      if (submission.origin().reuse() != null) {
+        ByteWriter plain = new ByteWriter(1024);
+        RunCodec.writeSubmission(submission, plain);
+        if (plain.size() >= PLAIN_BYTES_MAX && plain.size() <= FlowRules.RUN_BYTES_MAX) {
+          Deflated.write(plain, out.uses(Feature.LARGE_LISTS).u8(COMPRESSED));
+          return;
+        }
+      }
       RunCodec.writeSubmission(submission, out.u8(TAG));
     }
   }
@@ -64,6 +79,8 @@ public sealed interface RunCommand extends Command {
   static @Nullable Command read(int tag, ByteReader in) {
     return switch (tag) {
       case SubmitRun.TAG -> new SubmitRun(RunCodec.readSubmission(in));
+      case SubmitRun.COMPRESSED ->
+          new SubmitRun(RunCodec.readSubmission(Deflated.read(in, FlowRules.RUN_BYTES_MAX)));
       case CancelRun.TAG ->
           new CancelRun(new RunId(in.varint()), in.oneOf(StopCause.values()), in.string());
       case MarkTask.TAG ->

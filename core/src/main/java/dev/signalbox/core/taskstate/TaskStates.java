@@ -106,7 +106,7 @@ public final class TaskStates {
     if (next.values().texts().entrySet().stream()
             .mapToLong(each -> each.getKey().length() + (long) Bounds.bytes(each.getValue()))
             .sum()
-        > Outcome.VALUES_BYTES_MAX) {
+        > Outcome.SMALL_VALUES_BYTES_MAX) {
       return Optional.of(
           ErrorCode.TASK_STATE_FULL.message(
               "the task's state exceeds 16 KiB; store large data in a table"));

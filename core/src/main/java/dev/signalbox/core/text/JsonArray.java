@@ -147,11 +147,15 @@ public final class JsonArray {
 
   private String string() throws NotJson {
     StringBuilder string = new StringBuilder();
+    boolean hasSurrogates = false;
     for (char c = next(); c != '"'; c = next()) {
       string.append(c == '\\' ? escaped() : c);
+      hasSurrogates |= Character.isSurrogate(string.charAt(string.length() - 1));
     }
     // Reject unpaired surrogates, because they cannot be encoded as UTF-8.
-    require(string.codePoints().noneMatch(c -> Character.getType(c) == Character.SURROGATE));
+    require(
+        !hasSurrogates
+            || string.codePoints().noneMatch(c -> Character.getType(c) == Character.SURROGATE));
     return string.toString();
   }
 

@@ -49,6 +49,7 @@ public final class SpecCheck {
 
   private final List<Problem> problems = new ArrayList<>();
   private long bytesTotal;
+  private int needsMax = Bounds.NEEDS_MAX;
 
   /** The prefix for paths passed to {@link #add}. A full path is built only for a problem. */
   private String at = "";
@@ -63,6 +64,27 @@ public final class SpecCheck {
     if (!params.isEmpty()) {
       filled(spec, params);
     }
+  }
+
+  private SpecCheck() {}
+
+  /**
+   * Checks only the {@code changed} tasks, because a loop over a nested job expands once per item.
+   */
+  public static List<Problem> ofExpansion(JobSpec job, List<TaskSpec> changed) {
+    SpecCheck check = new SpecCheck();
+    check.needsMax = Bounds.RUN_TASKS_MAX;
+    Set<String> needed = new LinkedHashSet<>();
+    changed.forEach(
+        task -> task.needs().stream().filter(need -> job.indexOf(need) >= 0).forEach(needed::add));
+    changed.forEach(task -> check.task(task, needed, job.tasks().size()));
+
+    Engines.problem(
+            changed.isEmpty() || changed.stream().anyMatch(Engines::isInWorkflow)
+                ? job
+                : job.withTasks(changed))
+        .ifPresent(check.problems::add);
+    return List.copyOf(check.problems);
   }
 
   /** A validation error at a path such as {@code tasks.load.needs}. */
@@ -132,7 +154,7 @@ public final class SpecCheck {
         add("tasks." + task.name(), "duplicate task name");
       }
     }
-    spec.tasks().forEach(task -> task(task, names));
+    spec.tasks().forEach(task -> task(task, names, names.size()));
     at = "";
     Engines.problem(spec).ifPresent(problem -> add(problem.path(), problem.message()));
     if (problems.isEmpty() && names.size() > 1) {
@@ -141,7 +163,7 @@ public final class SpecCheck {
     }
   }
 
-  private void task(TaskSpec task, Set<String> names) {
+  private void task(TaskSpec task, Set<String> names, int tasks) {
     at = "tasks." + task.name();
     bytesTotal += Bounds.TASK_BYTES;
     bytesTotal += TaskOption.bytes(task);
@@ -154,8 +176,14 @@ public final class SpecCheck {
         "",
         "everybody can read arguments, so a secret can only be in a variable: write secrets:"
             + " [NAME], or env: {VARIABLE: \"${secrets.NAME}\"}");
-    input(task, names.size());
+    input(task, tasks);
     variables(".env", task.env(), Bounds.ENV_MAX);
+    for (String name : task.get(TaskOption.ENV_AS_FILES)) {
+      require(
+          task.env().containsKey(name) || task.standsForOthers(),
+          ".env-as-files",
+          quote(name) + " is not in env");
+    }
     if (!task.workdir().isEmpty()) {
       text(".workdir", task.workdir(), Bounds.PATH_BYTES_MAX);
       require(
@@ -287,7 +315,7 @@ public final class SpecCheck {
   }
 
   private void needs(TaskSpec task, Set<String> names) {
-    atMost(".needs", task.needs().size(), Bounds.NEEDS_MAX);
+    atMost(".needs", task.needs().size(), needsMax);
     Set<String> seen = new LinkedHashSet<>();
     for (String need : task.needs()) {
       if (need.equals(task.name())) {

@@ -51,6 +51,11 @@ public record TypedValue(String text, ValueType type) {
         : new TypedValue(text.replaceFirst("^(-?)0+(?=[0-9])", "$1"), type).json();
   }
 
+  /** Whether this is a string, such as "12", whose text alone would read as another JSON value. */
+  public boolean isTextLikeJson() {
+    return type == ValueType.TEXT && JsonArray.isJson(text);
+  }
+
   public boolean isNullOrEmpty() {
     return text.isEmpty() || isNull();
   }

@@ -23,6 +23,8 @@ public final class Values {
   /** The flag for {@link #resolvesDefaults}. It looks like a type entry, so it is not listed. */
   private static final String DEFAULTS_HAVE_VARIABLES = "vars." + TYPE_PREFIX;
 
+  private static final String COLUMNS = "columns";
+
   private final Map<String, String> encoded;
   private final boolean hasTypes;
 
@@ -100,6 +102,11 @@ public final class Values {
   /** Whether variables are substituted in the defaults of these run parameters. */
   public boolean resolvesDefaults() {
     return encoded.containsKey(DEFAULTS_HAVE_VARIABLES);
+  }
+
+  /** Whether the value is a column of a query's result. */
+  public boolean isColumn(String name) {
+    return COLUMNS.equals(encoded.get(name.substring(0, name.lastIndexOf('.') + 1) + TYPE_PREFIX));
   }
 
   public Values with(String name, TypedValue value) {
@@ -185,6 +192,10 @@ public final class Values {
     public Builder merge(String prefix, Values values) {
       values.encoded.forEach((key, text) -> encoded.put(prefix + key, text));
       return this;
+    }
+
+    public Builder markColumns(String prefix) {
+      return putText(prefix + TYPE_PREFIX, COLUMNS);
     }
 
     public Builder resolvingDefaults() {

@@ -82,7 +82,7 @@ class ItemsTest {
       TaskSpec task =
           TaskSpec.of("t", new Action.Command(texts(random))).withEnv(Map.of("V", text(random)));
       List<String> items = texts(random);
-      List<TaskSpec> tasks = new ArrayList<>(FanOut.tasks(task, items, new HashSet<>()));
+      List<TaskSpec> tasks = new ArrayList<>(FanOut.tasks(task, items, new HashSet<String>()::add));
       // Pad the job until its estimated size equals the size limit. The estimate is a lower bound,
       // so the exact check must then report that the job is too large.
       int rest = Bounds.SPEC_BYTES_MAX - (int) TaskSize.ofCopies(task, items);

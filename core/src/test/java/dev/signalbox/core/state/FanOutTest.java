@@ -143,7 +143,7 @@ class FanOutTest {
 
   @Test
   void tooManyItemsFailTheTaskAndNothingElse() {
-    String many = "x,".repeat(20_000);
+    String many = "x,".repeat(60_000);
     RunId run = submit(Map.of("all", many), each("load", "params.all", 0), Story.task("other"));
     assertThat(story.tasks(run)).isEqualTo("load=FAILED other=READY");
   }

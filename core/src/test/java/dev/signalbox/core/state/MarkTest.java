@@ -64,7 +64,8 @@ class MarkTest {
     Story other = Story.withSlots(4);
     List<TaskSpec> tasks =
         new ArrayList<>(
-            FanOut.tasks(Story.task("items", "first"), List.of("a", "b"), new TreeSet<>()));
+            FanOut.tasks(
+                Story.task("items", "first"), List.of("a", "b"), new TreeSet<String>()::add));
     tasks.addAll(List.of(Story.task("first"), Story.task("items.check", "first")));
     RunId id = other.submit(tasks.toArray(TaskSpec[]::new));
     other.accept(new RunCommand.MarkTask(id, "items", TaskState.SKIPPED, "by hand"));

@@ -258,12 +258,12 @@ class NestedJobsTest {
 
   @Test
   void oversizedNestedJobFailsOnlyItsCallingTask() {
-    registerJobs("many", Map.of(), many(6_000));
+    registerJobs("many", Map.of(), many(30_000));
     RunId run =
         story.submit(runs("a", "many", Map.of()), runs("b", "many", Map.of()), Story.task("c"));
     assertThat(story.tasks(run)).startsWith("a=WAITING b=FAILED c=READY a.t0=READY");
     assertThat(story.run(run).task(1).message())
-        .isEqualTo("SB-TASK-414: the run would have more than 10000 tasks");
+        .isEqualTo("SB-TASK-414: the run would have more than 60000 tasks");
   }
 
   private static TaskSpec[] many(int count) {

@@ -105,7 +105,7 @@ class ValuesTest {
       tasks[i] = Story.task("t" + i);
     }
     RunId run = story.submit(tasks);
-    Map<String, String> most = Map.of("v", "é".repeat((Outcome.VALUES_BYTES_MAX - 1) / 2));
+    Map<String, String> most = Map.of("v", "é".repeat((256 * 1024 - 1) / 2));
     for (int i = 0; i < tasks.length; i++) {
       succeed(run, i, most);
     }

@@ -10,6 +10,20 @@ public interface BlobPort {
 
   int READ_BYTES_MAX = 1024 * 1024;
 
+  /** A port without storage, whose calls fail. */
+  BlobPort NONE =
+      new BlobPort() {
+        @Override
+        public Progress write(Blob blob, Progress at, byte[] data) throws IOException {
+          throw new IOException("there is no blob store");
+        }
+
+        @Override
+        public byte[] read(Blob blob, long offset, int bytesMax) throws IOException {
+          throw new IOException("there is no blob store");
+        }
+      };
+
   /**
    * How far an upload has come.
    *

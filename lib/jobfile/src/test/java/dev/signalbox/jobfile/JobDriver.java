@@ -68,6 +68,7 @@ final class JobDriver {
   private static final WorkerId WORKER = new WorkerId("n1");
   private final Map<RunId, Run> ended = new TreeMap<>();
   State state;
+  boolean restores = true;
   RunId current = new RunId(1);
   private long nowMs = Instant.parse("2026-03-01T10:00:00Z").toEpochMilli();
 
@@ -94,6 +95,9 @@ final class JobDriver {
     Decision decision = applyOne(command);
     AssignmentPlanner.assignAll(
         state, new AttemptCommand.FillSlots(List.of(WORKER)), this::applyOne);
+    if (!restores) {
+      return decision;
+    }
     try {
       var bytes = new ByteArrayOutputStream();
       StateCodec.copy(state).write(bytes);

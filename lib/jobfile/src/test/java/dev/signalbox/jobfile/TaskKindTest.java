@@ -40,6 +40,7 @@ class TaskKindTest {
           "separate: true",
           "into: {table: u, mode: append}",
           "env: {A: b}",
+          "env-as-files: A, env: {A: b}",
           "secrets: [s]",
           "secret-files: [s]",
           "identity: vault",

@@ -158,4 +158,18 @@ class Version2ValuesTest {
   void aFailureThatTheShellStillIgnoresGetsAHint(String keys, int hints) {
     assertThat(LocalJobs.valid("version: 2\n" + keys).hints()).hasSize(hints);
   }
+
+  @Test
+  void aQueryWithOneRowIsStillAList() throws Exception {
+    jobs.submit(
+        """
+        version: 2
+        tasks:
+          a: {sql: 'SELECT name AS "values.names" FROM shops', datasource: "sqlite::memory:"}
+          b: {needs: a, command: [x, "${tasks.a.names | length}", "${tasks.a.names | join +}"]}
+        """);
+    jobs.end(
+        "a", Outcome.exited(0).with(Values.NONE.with("names", TypedValue.ofJson("\"north\""))));
+    assertThat(jobs.arguments("b")).containsExactly("1", "north");
+  }
 }

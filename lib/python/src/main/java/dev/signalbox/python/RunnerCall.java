@@ -82,6 +82,12 @@ public record RunnerCall(
     items = List.copyOf(items);
   }
 
+  public RunnerCall with(String option, String value) {
+    Map<String, String> all = new TreeMap<>(options);
+    all.put(option, value);
+    return new RunnerCall(kind, all, params, items);
+  }
+
   /** A script that is valid for both {@code /bin/sh} and Python. */
   public String script() {
     // JSON with only strings, arrays and objects is also valid Python.

@@ -8,6 +8,7 @@ import dev.signalbox.api.members.v1.MembersGrpc.MembersBlockingStub;
 import dev.signalbox.api.members.v1.RaftMessage;
 import dev.signalbox.api.members.v1.RenewRequest;
 import dev.signalbox.api.members.v1.RenewResponse;
+import dev.signalbox.core.run.FlowRules;
 import dev.signalbox.server.platform.tls.ClientTls;
 import dev.signalbox.server.raft.log.Group.Member;
 import dev.signalbox.server.raft.log.Log;
@@ -45,6 +46,9 @@ import java.util.concurrent.TimeUnit;
 public final class MemberChannels implements MemberCalls, AutoCloseable {
   /** A Raft message holds one large entry or several small ones, plus some metadata. */
   public static final int MESSAGE_BYTES_MAX = Log.ENTRY_BYTES_MAX + 256 * 1024;
+
+  /** The largest response is a whole run, with its expanded tasks and their outputs. */
+  private static final int RESPONSE_BYTES_MAX = 3 * FlowRules.RUN_BYTES_MAX;
 
   /** The timeout after which a Raft call is retried. It allows for a slow disk. */
   private static final long RAFT_MS_MAX = 5_000;
@@ -279,7 +283,7 @@ public final class MemberChannels implements MemberCalls, AutoCloseable {
         .orElseGet(() -> NettyChannelBuilder.forTarget(address).usePlaintext())
         .executor(blocking)
         .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MS_MAX)
-        .maxInboundMessageSize(MESSAGE_BYTES_MAX)
+        .maxInboundMessageSize(RESPONSE_BYTES_MAX)
         // A fixed window, because gRPC's automatic tuning sends a ping after every response.
         .flowControlWindow(MESSAGE_BYTES_MAX)
         .keepAliveTime(KEEP_ALIVE_S, TimeUnit.SECONDS);

@@ -16,6 +16,7 @@ import dev.signalbox.api.members.v1.RemoveResponse;
 import dev.signalbox.api.members.v1.StateHashesResponse;
 import dev.signalbox.api.members.v1.TransferLeaderResponse;
 import dev.signalbox.api.v1.TransferLeaderRequest;
+import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.machine.Command;
 import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.machine.DecisionCodec;
@@ -191,15 +192,21 @@ public final class MembersService implements AutoCloseable {
         .handle(
             (all, failure) -> {
               ProposeResponse.Builder response = ProposeResponse.newBuilder();
-              decisions.forEach(decision -> response.addOutcomes(outcome(decision)));
+              for (int i = 0; i < commands.size(); i++) {
+                response.addOutcomes(outcome(commands.get(i), decisions.get(i)));
+              }
               return response.build();
             });
   }
 
-  private static ProposeResponse.Outcome outcome(CompletableFuture<Decision> decided) {
+  private static ProposeResponse.Outcome outcome(
+      Command command, CompletableFuture<Decision> decided) {
     ProposeResponse.Outcome.Builder outcome = ProposeResponse.Outcome.newBuilder();
     try {
-      byte[] decision = DecisionCodec.encode(decided.join());
+      byte[] decision =
+          command.unwrapped() instanceof AttemptCommand
+              ? DecisionCodec.encodeForWorker(decided.join())
+              : DecisionCodec.encode(decided.join());
       return outcome.setDecision(UnsafeByteOperations.unsafeWrap(decision)).build();
     } catch (CompletionException e) {
       LogException failure = LogException.of(e);

@@ -132,6 +132,7 @@ public final class LocalWorker implements AutoCloseable {
     var staging = new StagingEngine.Factory(directory, new Blobs(server));
     worker =
         new Worker(context(stores, ticker), new ServerReports(server))
+            .with(new Blobs(server))
             .with(this::credentials, directory.resolve(CREDENTIALS))
             .with(
                 List.of("command", "script"),

@@ -61,6 +61,7 @@ public final class SessionWorker implements AutoCloseable {
     var staging = new StagingEngine.Factory(directory, session.blobs());
     worker =
         new Worker(context, session)
+            .with(session.blobs())
             .with(session::credentials, directory.resolve(LocalWorker.CREDENTIALS))
             .with(
                 List.of("command", "script"),

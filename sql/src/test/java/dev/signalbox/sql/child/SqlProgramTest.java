@@ -70,7 +70,8 @@ class SqlProgramTest {
             "empty=", "half=1.5", "list=0,1", "none=", "rows=4", "shops=shop 0,shop 1,shop 2");
     Files.delete(values);
 
-    assertThat(handsOn("select i as \"values.a\" from range(10000) t(i)")).contains("16384 bytes");
+    assertThat(handsOn("select i as \"values.a\" from range(500000) t(i)"))
+        .contains("3000000 bytes");
     assertThat(handsOn("select e'a\\nb' as \"values.a\"")).contains("has a line break");
     assertThat(handsOn("select 'a'::blob as \"values.a\"")).contains("is binary");
     assertThat(handsOn("select 1 as \"values.a\"; select error('no')")).contains("no");

@@ -67,7 +67,11 @@ final class ArtifactMerge {
   /** Files in a shared working directory that differ from what upstream tasks archived. */
   private final NavigableSet<String> altered = new TreeSet<>();
 
-  ArtifactMerge(Path directory, FilePlan plan, BlobPort blobs) {
+  private final boolean omitsConflicts;
+  private final Set<String> omitted = new TreeSet<>();
+
+  ArtifactMerge(Path directory, FilePlan plan, BlobPort blobs, boolean omitsConflicts) {
+    this.omitsConflicts = omitsConflicts;
     this.directory = directory;
     this.plan = plan;
     this.blobs = blobs;
@@ -91,6 +95,15 @@ final class ArtifactMerge {
     if (inPlace) {
       checkShared();
     }
+    for (String name : omitted) {
+      claims.remove(name);
+      Files.deleteIfExists(directory.resolve(name));
+    }
+  }
+
+  /** The files that were left out, because parallel tasks disagree about their content. */
+  Set<String> omitted() {
+    return omitted;
   }
 
   private boolean hasAllUpstream() {
@@ -213,7 +226,7 @@ final class ArtifactMerge {
         return;
       }
       if (claim != null && !claim.deleted()) {
-        throw conflict(claim.task(), name);
+        conflict(claim.task(), name);
       }
       // Unless all upstream archives are merged, this may not be the file that the task deleted.
       if (!inPlace && isFile(name) && hasAllUpstream()) {
@@ -251,7 +264,7 @@ final class ArtifactMerge {
         throw notSameType(name);
       }
       if (claim != null && (claim.deleted() || Files.mismatch(incoming, target) >= 0)) {
-        throw conflict(claim.task(), name);
+        conflict(claim.task(), name);
       }
       if (Files.isDirectory(target, LinkOption.NOFOLLOW_LINKS) && !deleteIfEmpty(target)) {
         throw notSameType(name);
@@ -282,7 +295,7 @@ final class ArtifactMerge {
                 && changes.named().contains(name)
                 && claim.changes().getFirst().named().contains(name);
         if (claim != null && bothNamed && (differs || altered.contains(name))) {
-          throw conflict(claim.task(), name);
+          conflict(claim.task(), name);
         }
         add(name);
         if (differs) {
@@ -304,8 +317,12 @@ final class ArtifactMerge {
       }
     }
 
-    private FileProblem conflict(String other, String name) {
-      return new FileProblem(
+    private void conflict(String other, String name) throws FileProblem {
+      if (omitsConflicts && !inPlace) {
+        omitted.add(name);
+        return;
+      }
+      throw new FileProblem(
           ErrorCode.FILE_CHANGED,
           "tasks %s and %s both produce the artifact %s, with different contents. Give the files different names, or choose one task with artifacts-from. If a retry reuses one of them, run that again with --task"
               .formatted(task, other, name));

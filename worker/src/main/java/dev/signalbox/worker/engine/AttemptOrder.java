@@ -91,6 +91,16 @@ public record AttemptOrder(
     return order;
   }
 
+  /**
+   * Passes the variables of {@link TaskOption#ENV_AS_FILES} in files, in the same way as secrets.
+   */
+  public AttemptOrder withEnvAsFiles() {
+    Map<String, String> values = new TreeMap<>(task.env());
+    values.keySet().retainAll(task.get(TaskOption.ENV_AS_FILES));
+    values.keySet().removeAll(secretFiles);
+    return withSecretFiles(values);
+  }
+
   public AttemptOrder withPolicy(NamespacePolicy other) {
     return new AttemptOrder(
         key, job, task, params, output, files, secretFiles, other, lease, source, logTimes);

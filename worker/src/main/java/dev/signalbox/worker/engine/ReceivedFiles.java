@@ -1,9 +1,10 @@
 package dev.signalbox.worker.engine;
 
 import dev.signalbox.core.error.ErrorCode;
-import dev.signalbox.core.files.FilePlan;
 import dev.signalbox.core.files.ReusedFiles;
 import dev.signalbox.core.job.PathPattern;
+import dev.signalbox.core.job.TriggerRule;
+import dev.signalbox.core.run.Outcome;
 import dev.signalbox.files.BlobPort;
 import dev.signalbox.files.FileProblem;
 import dev.signalbox.files.FileSet;
@@ -24,7 +25,7 @@ import java.util.TreeSet;
  *
  * @param record a file that lists them as they were before the task, also after a restart
  */
-record ReceivedFiles(Path directory, Path record, FilePlan plan, BlobPort blobs) {
+record ReceivedFiles(Path directory, Path record, Transfer transfer, BlobPort blobs) {
 
   enum Fate {
     UNCHANGED,
@@ -34,8 +35,11 @@ record ReceivedFiles(Path directory, Path record, FilePlan plan, BlobPort blobs)
 
   /** Unpacks upstream artifacts. With {@code inPlace} they are already here, and only verified. */
   void unpack(boolean inPlace) throws IOException {
-    ArtifactMerge merge = new ArtifactMerge(directory, plan, blobs);
+    ArtifactMerge merge = new ArtifactMerge(directory, transfer.plan(), blobs, reportsFailure());
     merge.run(inPlace);
+    if (!merge.omitted().isEmpty()) {
+      Files.writeString(omitted(), String.join(", ", merge.omitted()));
+    }
     List<String> stamps = new ArrayList<>();
     List<String> sources = new ArrayList<>();
     merge.needed().forEach(task -> sources.add(task + " "));
@@ -49,10 +53,35 @@ record ReceivedFiles(Path directory, Path record, FilePlan plan, BlobPort blobs)
     Files.write(sources(), sources);
   }
 
+  /**
+   * Such a task must start despite conflicting artifacts, which may be the failure that it reports.
+   */
+  private boolean reportsFailure() {
+    return transfer.task().when().rule() == TriggerRule.ANY_FAILED
+        && transfer.task().workdir().isEmpty();
+  }
+
+  private Path omitted() {
+    return record.resolveSibling(record.getFileName() + "-omitted");
+  }
+
+  Outcome withNotice(Outcome outcome) {
+    if (!reportsFailure() || !Files.exists(omitted())) {
+      return outcome;
+    }
+    String note = "ran without the artifacts that differ between upstream tasks";
+    try {
+      return outcome.withNote(note + ": " + Files.readString(omitted()));
+    } catch (IOException e) {
+      return outcome.withNote(note);
+    }
+  }
+
   /** Fails if a retry reuses a task's result, but that task's files were overwritten since. */
   void checkReused() throws IOException {
-    Set<String> restored = plan.shared().reused().isEmpty() ? Set.of() : fates().keySet();
-    for (ReusedFiles reused : plan.shared().reused()) {
+    Set<String> restored =
+        transfer.plan().shared().reused().isEmpty() ? Set.of() : fates().keySet();
+    for (ReusedFiles reused : transfer.plan().shared().reused()) {
       PathPattern pattern = PathPattern.of(reused.path());
       FileSet matches = new FileSet();
       if (reused.declared() || isFile(pattern.toString())) {
@@ -93,7 +122,7 @@ record ReceivedFiles(Path directory, Path record, FilePlan plan, BlobPort blobs)
   Set<String> replacedWith(Set<String> files) throws IOException {
     Set<String> replaced = new TreeSet<>();
     if (Files.exists(sources())) {
-      plan.inputs().forEach(input -> replaced.add(input.task()));
+      transfer.plan().inputs().forEach(input -> replaced.add(input.task()));
       for (String line : Files.readAllLines(sources())) {
         String[] parts = line.split(" ", 2);
         if (!files.contains(parts[1])) {

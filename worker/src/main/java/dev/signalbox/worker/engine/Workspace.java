@@ -228,8 +228,9 @@ public final class Workspace {
     }
   }
 
-  /** Adds to the outcome's message that the attempt did not run in the job's directory, if so. */
-  public Outcome withNotice(Outcome outcome) {
+  /** Adds to the outcome's message how the attempt's directory differed from the usual one. */
+  public Outcome withNotice(Outcome ended) {
+    Outcome outcome = received().withNotice(ended);
     return changedAsset()
         .map(
             name ->
@@ -252,7 +253,7 @@ public final class Workspace {
   }
 
   private ReceivedFiles received() {
-    return new ReceivedFiles(workdir(), home.resolve("received"), transfer.plan(), blobs);
+    return new ReceivedFiles(workdir(), home.resolve("received"), transfer, blobs);
   }
 
   /** Returns the directories to copy into a container after {@link #stage}. */

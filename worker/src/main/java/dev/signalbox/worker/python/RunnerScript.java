@@ -8,8 +8,6 @@ import dev.signalbox.core.job.DbtState;
 import dev.signalbox.core.job.FanOut;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
-import dev.signalbox.core.run.ChildTasks;
-import dev.signalbox.core.run.Run;
 import dev.signalbox.core.text.JsonArray;
 import dev.signalbox.core.value.ResultFiles;
 import dev.signalbox.core.value.TypedValue;
@@ -19,7 +17,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 
 /** Turns Python and dbt tasks, and tasks that need Python packages, into launcher scripts. */
@@ -32,14 +32,23 @@ public final class RunnerScript {
 
   private RunnerScript() {}
 
-  /** Converts a task that needs Python into a script task, and returns others unchanged. */
-  public static TaskSpec replace(TaskSpec resolved, Resolver resolver, Run run, int index)
+  /**
+   * Converts a task that needs Python into a script task, and returns others unchanged. A Python
+   * function must not pass the outputs in {@code lists} as files.
+   */
+  public static TaskSpec replace(
+      TaskSpec resolved,
+      Resolver resolver,
+      TaskSpec written,
+      Supplier<List<String>> done,
+      Set<String> lists)
       throws ExpressionException {
     if (!(resolved.action() instanceof Action.PythonProgram)
         && resolved.get(TaskOption.REQUIREMENTS).isEmpty()) {
       return resolved;
     }
-    return call(resolved, resolver, run.taskSpec(index), ChildTasks.done(run, index))
+    return call(resolved, resolver, written, done.get())
+        .map(call -> lists.isEmpty() ? call : call.with("lists", String.join(",", lists)))
         .map(call -> resolved.withAction(new Action.Script(call.script())))
         .orElse(resolved);
   }

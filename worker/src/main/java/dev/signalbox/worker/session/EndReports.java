@@ -3,12 +3,15 @@ package dev.signalbox.worker.session;
 import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.dataset.DatasetReport;
 import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.job.FanOut;
 import dev.signalbox.core.job.SqlSteps;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Outcome;
+import dev.signalbox.core.run.OutputPlan;
 import dev.signalbox.core.submission.TaskEvent;
 import dev.signalbox.core.value.Values;
 import dev.signalbox.worker.engine.Announcements;
@@ -19,21 +22,32 @@ import java.util.List;
  *
  * @param resumable whether its outputs are reported even if it has failed
  * @param mayBeOld whether the task may be from release 0.4, which had no events
+ * @param item the loop item to name in an error, if the run does not show it
  */
-record EndReports(boolean resumable, boolean mayBeOld, FailureAdvice advice) {
-  static final EndReports PLAIN = new EndReports(false, false, FailureAdvice.NONE);
+record EndReports(
+    boolean resumable, boolean mayBeOld, FailureAdvice advice, OutputPlan plan, String item) {
+  private static final int ITEM_CHARS_MAX = 300;
 
-  static EndReports forAttempt(WorkerPort.Held attempt) {
-    TaskSpec task = attempt.run().taskSpec(attempt.task());
+  static final EndReports PLAIN =
+      new EndReports(false, false, FailureAdvice.NONE, OutputPlan.NONE, "");
+
+  static EndReports forAttempt(WorkerPort.Held attempt, TaskSpec task) {
+    boolean hidesItem =
+        !attempt.run().taskSpec(attempt.task()).get(TaskOption.STORED_ITEM).isEmpty();
     return new EndReports(
         task.get(TaskOption.EXPRESSIONS) || !task.get(TaskOption.SETS_VARS).isEmpty(),
         attempt.rules().mayBeOld() && task.get(TaskOption.SENDS).isEmpty(),
-        FailureAdvice.of(task));
+        FailureAdvice.of(task),
+        OutputPlan.in(attempt.environment()),
+        hidesItem ? task.env().getOrDefault(FanOut.VARIABLE, "") : "");
   }
 
   /** Builds the report, moving dataset updates and events out of the task outputs. */
   AttemptCommand.ReportEnded of(AttemptKey key, Outcome ended, long startedMs, double random) {
     Outcome outcome = advice.addTo(ended);
+    if (!item.isEmpty() && outcome.state() != AttemptState.SUCCEEDED) {
+      outcome = outcome.withNote("item: " + Bounds.cut(item, ITEM_CHARS_MAX));
+    }
     var plain = new AttemptCommand.ReportEnded(key, outcome, startedMs, random);
     boolean succeeded = outcome.state() == AttemptState.SUCCEEDED;
     // A failed SQL program that can resume keeps all its outputs for the next attempt.

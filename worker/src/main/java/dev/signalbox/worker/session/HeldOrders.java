@@ -1,11 +1,15 @@
 package dev.signalbox.worker.session;
 
 import dev.signalbox.core.access.TaskSecrets;
+import dev.signalbox.core.auth.PolicyCheck;
 import dev.signalbox.core.expression.ExpressionException;
 import dev.signalbox.core.expression.Resolver;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.TriggerRule;
+import dev.signalbox.core.run.BoundTask;
+import dev.signalbox.core.run.ChildTasks;
+import dev.signalbox.core.run.OutputPlan;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.rows.sql.SqlBindings;
 import dev.signalbox.worker.engine.AttemptOrder;
@@ -16,14 +20,15 @@ import dev.signalbox.worker.python.RunnerScript;
 import dev.signalbox.worker.session.WorkerPort.Held;
 import java.io.IOException;
 import java.util.Map;
+import java.util.Optional;
 
 /** Builds an engine's inputs for an attempt that is assigned to this worker. */
 final class HeldOrders {
   private HeldOrders() {}
 
-  static Transfer transfer(Held attempt) {
+  static Transfer transfer(Held attempt, BoundTask bound) {
     Run run = attempt.run();
-    TaskSpec task = run.taskSpec(attempt.task());
+    TaskSpec task = bound.spec();
     Transfer written =
         new Transfer(
             task,
@@ -34,7 +39,7 @@ final class HeldOrders {
       return written.isNone()
           ? written
           : new Transfer(
-              attempt.resolver().task(task),
+              bound.resolver().task(task),
               written.largeAssets(),
               written.plan(),
               written.restricted());
@@ -45,13 +50,22 @@ final class HeldOrders {
   }
 
   static AttemptOrder resolved(
-      Held attempt, TaskSpec spec, TaskSecrets secrets, WorkerContext.OutputFiles files)
+      Held attempt,
+      TaskSpec spec,
+      Resolver resolver,
+      TaskSecrets secrets,
+      WorkerContext.OutputFiles files)
       throws IOException, ExpressionException {
     Run run = attempt.run();
-    Resolver resolver = attempt.resolver();
+
     Map<String, String> params = SqlBindings.of(spec, resolver).addTo(resolver.values().encoded());
     TaskSpec task =
-        RunnerScript.replace(StrictShell.apply(resolver.task(spec)), resolver, run, attempt.task())
+        RunnerScript.replace(
+                StrictShell.apply(resolver.task(spec)),
+                resolver,
+                spec,
+                () -> ChildTasks.done(run, attempt.task()),
+                OutputPlan.in(attempt.environment()).lists())
             .withEnv(resolver.environment(spec, secrets.values()));
     if (spec.action() instanceof Action.Extension) {
       task = task.withAction(resolver.action(spec.action(), secrets.values()));
@@ -67,5 +81,13 @@ final class HeldOrders {
     long own = task.timeoutMs();
     long whole = task.when().rule() == TriggerRule.ALWAYS ? 0 : attempt.run().spec().timeoutMs();
     return own == 0 || whole == 0 ? Math.max(own, whole) : Math.min(own, whole);
+  }
+
+  static Optional<String> policyProblem(Held attempt) {
+    return PolicyCheck.problem(
+        attempt.policy(),
+        attempt.run().taskSpec(attempt.task()),
+        attempt.secrets().source().policyEntries(),
+        attempt.secrets().target().policyEntries());
   }
 }

@@ -17,6 +17,7 @@ import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.VariableReferences;
 import dev.signalbox.core.run.CopyIds;
+import dev.signalbox.core.run.OutputPlan;
 import dev.signalbox.core.run.RunReport;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.core.validation.Engines;
@@ -150,6 +151,7 @@ record TaskSource(Held attempt, TaskSecrets secrets) {
                         resolved.task(), key.substring(prefix.length())));
     env.putAll(attempt.environment());
     env.remove(RunReport.UI_VARIABLE);
+    env.remove(OutputPlan.VARIABLE);
     if (!(task().action() instanceof Action.Dbt || task().action() instanceof Action.Sync)) {
       env.remove(JobRules.VARIABLE);
     }

@@ -2,7 +2,6 @@ package dev.signalbox.worker.session;
 
 import dev.signalbox.core.access.TaskSecrets;
 import dev.signalbox.core.attempt.AttemptCommand;
-import dev.signalbox.core.auth.PolicyCheck;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.expression.ExpressionException;
 import dev.signalbox.core.job.TaskSpec;
@@ -12,11 +11,13 @@ import dev.signalbox.core.run.Adoption;
 import dev.signalbox.core.run.Attempt;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.AttemptState;
+import dev.signalbox.core.run.BoundTask;
 import dev.signalbox.core.run.InputPart;
 import dev.signalbox.core.run.InputTaken;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.StopCause;
 import dev.signalbox.core.run.TaskFiles;
+import dev.signalbox.files.BlobPort;
 import dev.signalbox.worker.background.Uncaught;
 import dev.signalbox.worker.engine.AttemptListener;
 import dev.signalbox.worker.engine.AttemptOrder;
@@ -55,6 +56,7 @@ public final class Worker implements WorkerPort, AttemptListener {
 
   private final WorkerContext context;
   private final ChildTaskReports reports;
+  private final RepeatedReports repeated;
   private final Map<String, Engine> engines = new HashMap<>();
   // Attempts whose end is being reported, to ignore duplicate notifications from an engine.
   private final Set<AttemptKey> ending = ConcurrentHashMap.newKeySet();
@@ -72,6 +74,7 @@ public final class Worker implements WorkerPort, AttemptListener {
   private final Deadlines deadlines;
   private final LeaseDeadline lease;
   private Optional<AttemptCredentials> credentials = Optional.empty();
+  private LargeOutputs large = new LargeOutputs(BlobPort.NONE, this);
 
   public Worker(WorkerContext context, Reports reports) {
     this(context, reports, new LeaseDeadline());
@@ -81,6 +84,7 @@ public final class Worker implements WorkerPort, AttemptListener {
     this.lease = lease;
     this.context = context;
     this.reports = new ChildTaskReports(context, reports);
+    this.repeated = new RepeatedReports(this.reports, context.later(), RETRY_MS);
     this.deadlines = new Deadlines(context, this::timedOut);
   }
 
@@ -94,6 +98,12 @@ public final class Worker implements WorkerPort, AttemptListener {
   /** Enables identity tokens and external secrets for attempts. Must be called first. */
   public Worker with(Credentials server, Path directory) {
     credentials = Optional.of(new AttemptCredentials(server, directory, this));
+    return this;
+  }
+
+  /** Enables outputs that are stored as blobs. Must be called before the worker starts. */
+  public Worker with(BlobPort blobs) {
+    large = new LargeOutputs(blobs, this);
     return this;
   }
 
@@ -151,6 +161,7 @@ public final class Worker implements WorkerPort, AttemptListener {
               startedMs.remove(key);
               waits.remove(key);
               masks.remove(key);
+              large.forget(key);
               credentials.ifPresent(all -> all.remove(key));
               deadlines.end(key);
               endReports.remove(key);
@@ -176,16 +187,22 @@ public final class Worker implements WorkerPort, AttemptListener {
   private void recover(List<Held> held, LeasePeriod period) {
     Map<Engine, Set<AttemptKey>> expected = new HashMap<>();
     engines.values().forEach(engine -> expected.put(engine, new HashSet<>()));
+    Map<AttemptKey, BoundTask> tasks = large.recover(held);
     for (Held attempt : held) {
       Engine engine = engineOf(attempt);
+      BoundTask task = tasks.get(attempt.key());
       Optional<List<String>> masked = recoverMasks(attempt);
       if (engine == null) {
         ended(attempt.key(), EngineKinds.missing(attempt), 0, 0);
       } else if (masked.isEmpty()) {
         String why = "after a reboot, the secrets to mask in its output could not be read again";
         ended(attempt.key(), Outcome.lost(why), 0, 0);
+      } else if (task == null) {
+        ended(
+            attempt.key(),
+            Outcome.lost("after a restart, its large inputs could not be read again"));
       } else {
-        assign(attempt, engine);
+        assign(attempt, task, engine);
         masks.add(engine, attempt.key(), masked.get());
         deadlines.begin(attempt.key(), HeldOrders.timeoutMs(attempt));
         if (attempt.run().liveAttempt(attempt.task()).state() == AttemptState.RUNNING) {
@@ -225,13 +242,13 @@ public final class Worker implements WorkerPort, AttemptListener {
     }
   }
 
-  private void assign(Held attempt, Engine engine) {
+  private void assign(Held attempt, BoundTask task, Engine engine) {
     enginesByAttempt.put(attempt.key(), engine);
     reports.watch(attempt);
-    endReports.put(attempt.key(), EndReports.forAttempt(attempt));
+    endReports.put(attempt.key(), EndReports.forAttempt(attempt, task.spec()));
     Adoption.of(attempt.run().task(attempt.task()))
         .ifPresent(adoption -> engine.adopt(attempt.key(), adoption));
-    engine.expect(attempt.key(), HeldOrders.transfer(attempt));
+    engine.expect(attempt.key(), HeldOrders.transfer(attempt, task));
   }
 
   private void startOrEndUnknown(Held attempt, LeasePeriod period) {
@@ -249,12 +266,7 @@ public final class Worker implements WorkerPort, AttemptListener {
   }
 
   private void startNow(Held attempt, LeasePeriod period) {
-    Optional<String> forbidden =
-        PolicyCheck.problem(
-            attempt.policy(),
-            attempt.run().taskSpec(attempt.task()),
-            attempt.secrets().source().policyEntries(),
-            attempt.secrets().target().policyEntries());
+    Optional<String> forbidden = HeldOrders.policyProblem(attempt);
     if (forbidden.isPresent()) {
       // Spare a running attempt: a start can be repeated after the policy has changed.
       if (!startedMs.containsKey(attempt.key())) {
@@ -267,8 +279,10 @@ public final class Worker implements WorkerPort, AttemptListener {
       // rejected fetch would end it.
       if (!startedMs.containsKey(attempt.key())) {
         delayed.add(attempt.key());
-        Runnable again = () -> startDelayed(attempt, period);
-        credentials.orElseThrow().fetch(attempt, () -> context.orders().execute(again));
+
+        credentials
+            .orElseThrow()
+            .fetch(attempt, () -> resume(attempt, () -> startNow(attempt, period)));
       }
       return;
     }
@@ -283,7 +297,7 @@ public final class Worker implements WorkerPort, AttemptListener {
         .files(attempt.run(), attempt.task())
         .exceptionally(
             e -> new TaskFiles(Map.of(), ErrorCode.TEMPLATE_PROCESS_FAILED.message(e.toString())))
-        .thenAccept(files -> context.orders().execute(() -> compiled(attempt, period, files)));
+        .thenAccept(files -> resume(attempt, () -> startNow(attempt, period, files)));
   }
 
   private Optional<Credentials.Granted> granted(Held attempt) {
@@ -294,13 +308,20 @@ public final class Worker implements WorkerPort, AttemptListener {
     return new Credentials.Granted(context.opening().apply(attempt.secrets()), Map.of(), 0);
   }
 
-  private void compiled(Held attempt, LeasePeriod period, TaskFiles files) {
-    if (delayed.remove(attempt.key())) {
-      startNow(attempt, period, files);
+  private void startNow(Held attempt, LeasePeriod period, TaskFiles files) {
+    BoundTask task = attempt.bound();
+    if (task.isLoaded()) {
+      launch(attempt, task, period, files);
+    } else if (!startedMs.containsKey(attempt.key())) {
+      delayed.add(attempt.key());
+      large.load(
+          attempt.key(),
+          task,
+          loaded -> resume(attempt, () -> launch(attempt, loaded, period, files)));
     }
   }
 
-  private void startNow(Held attempt, LeasePeriod period, TaskFiles files) {
+  private void launch(Held attempt, BoundTask task, LeasePeriod period, TaskFiles files) {
     if (ending.contains(attempt.key())) {
       return;
     }
@@ -310,7 +331,7 @@ public final class Worker implements WorkerPort, AttemptListener {
       return;
     }
     AttemptKey key = attempt.key();
-    TaskSpec spec = attempt.policy().applyUmask(attempt.run().taskSpec(attempt.task()));
+    TaskSpec spec = attempt.policy().applyUmask(task.spec());
     Credentials.Granted granted = granted(attempt).orElseGet(() -> stored(attempt));
     TaskSecrets secrets = granted.secrets();
     TaskSource source = new TaskSource(attempt, secrets);
@@ -323,8 +344,9 @@ public final class Worker implements WorkerPort, AttemptListener {
       return;
     }
     try {
-      AttemptOrder order = HeldOrders.resolved(attempt, spec, secrets, context.files());
-      assign(attempt, engine);
+      AttemptOrder order =
+          HeldOrders.resolved(attempt, spec, task.resolver(), secrets, context.files());
+      assign(attempt, task, engine);
       masks.add(engine, key, source.masked());
       deadlines.begin(key, HeldOrders.timeoutMs(attempt));
       engine.start(
@@ -334,14 +356,15 @@ public final class Worker implements WorkerPort, AttemptListener {
               .withLease(period)
               .withLogTimes(attempt.logTimes())
               .withFiles(files.files(), secrets.files(spec))
-              .withSecretFiles(granted.tokens()));
+              .withSecretFiles(granted.tokens())
+              .withEnvAsFiles());
       renewTokens(attempt);
     } catch (IOException e) {
       // Probably a full disk. Nothing has started, so retry later.
       LOG.warn("event=start-delayed attempt={} reason=\"{}\"", key, e.toString());
       delayed.add(key);
-      Runnable again = () -> startDelayed(attempt, period);
-      context.later().run(() -> context.orders().execute(again), RETRY_MS);
+
+      context.later().run(() -> resume(attempt, () -> startNow(attempt, period)), RETRY_MS);
     } catch (ExpressionException e) {
       String message = ErrorCode.PARAMETER_MISSING.message(e.explanation());
       ended(key, Outcome.failed(message), 0, 0);
@@ -356,10 +379,16 @@ public final class Worker implements WorkerPort, AttemptListener {
     }
   }
 
-  private void startDelayed(Held attempt, LeasePeriod period) {
-    if (delayed.remove(attempt.key())) {
-      startNow(attempt, period);
-    }
+  /** Continues a delayed start, unless the attempt has been stopped meanwhile. */
+  private void resume(Held attempt, Runnable step) {
+    context
+        .orders()
+        .execute(
+            () -> {
+              if (delayed.remove(attempt.key())) {
+                step.run();
+              }
+            });
   }
 
   private @Nullable Engine engineOf(Held attempt) {
@@ -375,7 +404,9 @@ public final class Worker implements WorkerPort, AttemptListener {
   @Override
   public void waiting(AttemptKey key, String why) {
     if (!why.equals(waits.put(key, why))) {
-      reportWaiting(key, why);
+      var report = new AttemptCommand.ReportWaiting(key, masks.apply(key, why));
+      repeated.send(
+          report, () -> why.equals(waits.get(key)) && !startedMs.containsKey(key), _ -> {});
     }
   }
 
@@ -401,45 +432,25 @@ public final class Worker implements WorkerPort, AttemptListener {
       Outcome reported = silent ? outcome.silently() : outcome.withOutputBytes(outputBytes);
       reported = credentials.isPresent() ? credentials.get().explain(key, reported) : reported;
       reported = reported.withMessage(masks.apply(key, reported.message()));
-      AttemptCommand.ReportEnded end =
-          endReports
-              .getOrDefault(key, EndReports.PLAIN)
-              .of(key, reported, started, context.random().getAsDouble());
+      EndReports rules = endReports.getOrDefault(key, EndReports.PLAIN);
+      var end = rules.of(key, reported, started, context.random().getAsDouble());
       Uncaught.watch(
-          context.copies().copied(key, outputBytes).whenComplete((done, e) -> reportEnded(end)));
+          context
+              .copies()
+              .copied(key, outputBytes)
+              .whenComplete((done, e) -> large.store(end, rules.plan(), this::reportEnded)));
     }
-  }
-
-  private void reportWaiting(AttemptKey key, String why) {
-    if (!why.equals(waits.get(key)) || startedMs.containsKey(key)) {
-      return;
-    }
-    Uncaught.watch(
-        reports
-            .report(new AttemptCommand.ReportWaiting(key, masks.apply(key, why)))
-            .whenComplete(
-                (decision, failure) -> {
-                  if (failure != null) {
-                    context.later().run(() -> reportWaiting(key, why), RETRY_MS);
-                  }
-                }));
   }
 
   private void reportStarted(AttemptKey key, long startedAtMs) {
-    if (isCoveredByEndReport(key)) {
-      return;
-    }
-    Uncaught.watch(
-        reports
-            .report(new AttemptCommand.ReportStarted(key, startedAtMs))
-            .whenComplete(
-                (decision, failure) -> {
-                  if (failure != null) {
-                    context.later().run(() -> reportStarted(key, startedAtMs), RETRY_MS);
-                  } else if (decision instanceof Decision.Rejected && !isCoveredByEndReport(key)) {
-                    stopUnassigned(key);
-                  }
-                }));
+    repeated.send(
+        new AttemptCommand.ReportStarted(key, startedAtMs),
+        () -> !isCoveredByEndReport(key),
+        decision -> {
+          if (decision instanceof Decision.Rejected && !isCoveredByEndReport(key)) {
+            stopUnassigned(key);
+          }
+        });
   }
 
   /**
@@ -465,28 +476,25 @@ public final class Worker implements WorkerPort, AttemptListener {
   }
 
   private void reportEnded(AttemptCommand.ReportEnded end) {
-    Uncaught.watch(
-        reports
-            .report(end)
-            .whenComplete(
-                (decision, failure) -> {
-                  if (failure != null) {
-                    context.later().run(() -> reportEnded(end), RETRY_MS);
-                  } else if (decision instanceof Decision.Rejected(var reason, String why)
-                      && reason == Decision.Reason.FEATURE_LEVEL
-                      && !(end.datasets().isNone() && end.events().isEmpty())) {
-                    reportEnded(EndReports.rejected(end, why));
-                  } else if (decision instanceof Decision.Rejected rejected) {
-                    LOG.info(
-                        "event=report-rejected attempt={} reason={}", end.key(), rejected.reason());
-                    drop(end.key(), Engine::release);
-                  }
-                }));
+    repeated.send(end, () -> true, decision -> endDecided(end, decision));
+  }
+
+  private void endDecided(AttemptCommand.ReportEnded end, Decision decision) {
+    if (decision instanceof Decision.Rejected(var reason, String why)) {
+      if (reason == Decision.Reason.FEATURE_LEVEL
+          && !(end.datasets().isNone() && end.events().isEmpty())) {
+        reportEnded(EndReports.rejected(end, why));
+      } else {
+        LOG.info("event=report-rejected attempt={} reason={}", end.key(), reason);
+        drop(end.key(), Engine::release);
+      }
+    }
   }
 
   /** Closes the engines. Attempts keep running. */
   public void close() {
     credentials.ifPresent(AttemptCredentials::close);
+    large.close();
     new ArrayList<>(engines.values()).forEach(Engine::close);
   }
 }

@@ -9,6 +9,7 @@ import dev.signalbox.core.job.JobRules;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.machine.Effect;
 import dev.signalbox.core.run.AttemptKey;
+import dev.signalbox.core.run.BoundTask;
 import dev.signalbox.core.run.InputPart;
 import dev.signalbox.core.run.InputTaken;
 import dev.signalbox.core.run.Run;
@@ -35,6 +36,10 @@ public interface WorkerPort {
       boolean logTimes,
       Map<String, String> environment,
       boolean needsCredentials) {
+    BoundTask bound() {
+      return new BoundTask(run.taskSpec(task), resolver());
+    }
+
     JobRules rules() {
       return JobRules.in(environment);
     }

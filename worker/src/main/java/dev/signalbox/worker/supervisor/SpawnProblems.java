@@ -75,7 +75,7 @@ final class SpawnProblems {
       case E2BIG ->
           ErrorCode.EXEC_ARGUMENTS_TOO_LONG.message(
               ("the arguments and variables of '%s' exceed the system's limit, usually 2 MiB in"
-                      + " total and 128 KiB each; pass them in a file or as the task's input")
+                      + " total and 128 KiB each; pass a long variable in a file with env-as-files: [NAME]")
                   .formatted(program));
       case Libc.EMFILE, Libc.EAGAIN, Libc.ENOMEM ->
           ErrorCode.EXEC_OUT_OF_RESOURCES.message(

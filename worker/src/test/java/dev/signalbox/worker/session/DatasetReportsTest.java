@@ -15,6 +15,7 @@ import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Outcome;
+import dev.signalbox.core.run.OutputPlan;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.state.Entry;
 import dev.signalbox.worker.engine.process.ValuesReader;
@@ -151,7 +152,7 @@ final class DatasetReportsTest {
     assertThat(EndReports.PLAIN.of(KEY, written, 0, 0).outcome().message())
         .contains("signalbox_event: it is not a JSON object");
     assertThat(
-            new EndReports(false, true, FailureAdvice.NONE)
+            new EndReports(false, true, FailureAdvice.NONE, OutputPlan.NONE, "")
                 .of(KEY, written, 0, 0)
                 .outcome()
                 .values()

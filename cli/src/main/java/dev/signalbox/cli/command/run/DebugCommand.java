@@ -158,8 +158,19 @@ public final class DebugCommand extends SingleRunCommand {
     }
   }
 
-  private Map<String, String> variables(TaskInputs inputs) {
+  private Map<String, String> variables(TaskInputs inputs) throws IOException {
     Map<String, String> variables = new TreeMap<>(inputs.getEnvMap());
+    for (String name : inputs.getEnvAsFilesList()) {
+      if (inputs.containsEnv(name)) {
+        Path file =
+            Files.writeString(
+                Files.createTempFile("signalbox", ".env"), inputs.getEnvOrThrow(name));
+        if (script == null) {
+          file.toFile().deleteOnExit();
+        }
+        variables.put(name, file.toString());
+      }
+    }
     variables.put("SIGNALBOX_ASSETS", context.directory().toString());
     variables.put(DEBUGGING, pdb ? "pdb" : "on");
     return variables;

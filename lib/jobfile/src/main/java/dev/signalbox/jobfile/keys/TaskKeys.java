@@ -296,6 +296,12 @@ public final class TaskKeys {
               Type.variables(Bounds.ENV_MAX),
               "Environment variables, at most " + Bounds.ENV_MAX + ".")
           .from(TaskSpec::env);
+  static final Key<TaskSpec, List<String>> ENV_AS_FILES =
+      option(
+          "env-as-files",
+          oneOrMore(name -> !name.isNull() && Bounds.isVariable(name.text()), "names of variables"),
+          TaskOption.ENV_AS_FILES,
+          "The variables of `env` that hold the path of a file with their value, such as a [large output](../guides/task-outputs.md#large-outputs).");
   public static final Key<TaskSpec, Object> SECRETS =
       TABLE.key(
           "secrets",

@@ -19,9 +19,14 @@ import java.util.stream.Stream;
  * reference page all follow this table.
  */
 public enum TaskKind {
-  COMMAND(TaskKeys.COMMAND, "", Group.PROGRAM, "requirements", "datasource requirements"),
+  COMMAND(
+      TaskKeys.COMMAND, "", Group.PROGRAM, "requirements env-as-files", "datasource requirements"),
   SCRIPT(
-      TaskKeys.SCRIPT, "", Group.PROGRAM, "requirements stop-on-error", "datasource requirements"),
+      TaskKeys.SCRIPT,
+      "",
+      Group.PROGRAM,
+      "requirements stop-on-error env-as-files",
+      "datasource requirements"),
   DETACHED_JOB(TaskKeys.JOB, "wait: false", Group.CALL, "wait", ""),
   AWAITED_JOB(
       TaskKeys.JOB,

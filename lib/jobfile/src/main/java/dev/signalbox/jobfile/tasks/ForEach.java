@@ -268,7 +268,7 @@ final class ForEach {
       return List.of();
     }
     List<TaskSpec> copies =
-        FanOut.tasks(task, of.texts(), taken).stream()
+        FanOut.tasks(task, of.texts(), taken::add).stream()
             .map(copy -> copy.withListLoop(task.name()))
             .toList();
     copies.forEach(copy -> graph.addTask(copy.name(), graph.placeOf(task.name())));

@@ -15,6 +15,7 @@ import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.InputPart;
 import dev.signalbox.core.run.InputTaken;
+import dev.signalbox.core.run.OutputPlan;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunReport;
@@ -178,6 +179,9 @@ public final class AttachedWorker {
     }
     if (RunReport.mayReadUrl(run, task)) {
       environment.put(RunReport.UI_VARIABLE, uiUrl.get());
+    }
+    if (state.level().has(Feature.LARGE_LISTS)) {
+      environment.put(OutputPlan.VARIABLE, OutputPlan.of(run, task).encode());
     }
     JobRules rules = state.levels().rulesOf(spec);
     if (rules != JobRules.UNSET) {

@@ -23,6 +23,7 @@ import dev.signalbox.core.run.Change;
 import dev.signalbox.core.run.ChildTasks;
 import dev.signalbox.core.run.Lateness;
 import dev.signalbox.core.run.Origin;
+import dev.signalbox.core.run.OutputPlan;
 import dev.signalbox.core.run.Reuse;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
@@ -188,7 +189,16 @@ public final class RunMessages {
     if (run.taskSpec(index).action() instanceof Action.Approval approval) {
       message.setApproval(approval(run, index, approval));
     }
-    message.putAllValues(run.values(index).texts());
+    run.values(index)
+        .texts()
+        .forEach(
+            (name, text) -> {
+              if (OutputPlan.isLarge(name, text)) {
+                message.addOmittedValues(name);
+              } else {
+                message.putValues(name, text);
+              }
+            });
     if (task.firstStored() != null || !task.attempts().isEmpty()) {
       message.putAllStateRead(run.taskSpec(index).get(TaskOption.STATE));
       message.putAllStateRead(

@@ -20,7 +20,7 @@ public final class TaskValues {
             code, Quoting.quote(each.getKey()) + " contains a NUL character");
       }
     }
-    if (bytes > Outcome.VALUES_BYTES_MAX) {
+    if (bytes > Outcome.SMALL_VALUES_BYTES_MAX) {
       throw new ServiceException(code, "the values exceed 16 KiB");
     }
   }

@@ -9,12 +9,15 @@ import dev.signalbox.core.expression.ExpressionException;
 import dev.signalbox.core.expression.Resolver;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Datasource;
+import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.run.Artifacts;
 import dev.signalbox.core.run.AttemptKey;
+import dev.signalbox.core.run.BoundTask;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.text.Nearest;
 import dev.signalbox.core.text.Quoting;
+import dev.signalbox.files.StoredOutputs;
 import dev.signalbox.python.RunnerCall;
 import dev.signalbox.server.rpc.Caller;
 import dev.signalbox.server.rpc.OperationTable;
@@ -45,7 +48,14 @@ record TaskInputsService(FileService files) {
               + Nearest.sentence(request.getTask(), names));
     }
     try {
-      TaskInputs.Builder inputs = inputs(run, task);
+      TaskInputs.Builder inputs =
+          inputs(
+              run,
+              task,
+              FileService.rejecting(
+                  () ->
+                      new BoundTask(run.taskSpec(task), run.resolver(task))
+                          .load(new StoredOutputs().from(files.permits().blobs()))));
       Artifacts.wantedBy(run, run.taskSpec(task), Artifacts.upstreamOf(run, task))
           .forEach(each -> inputs.addArchives(files.permits().issue(caller, each.archive())));
       return inputs.build();
@@ -54,11 +64,12 @@ record TaskInputsService(FileService files) {
     }
   }
 
-  private static TaskInputs.Builder inputs(Run run, int task) throws ExpressionException {
-    Resolver resolver = run.resolver(task);
-    TaskSpec spec = StrictShell.apply(resolver.task(run.taskSpec(task)));
+  private static TaskInputs.Builder inputs(Run run, int task, BoundTask bound)
+      throws ExpressionException {
+    Resolver resolver = bound.resolver();
+    TaskSpec spec = StrictShell.apply(resolver.task(bound.spec()));
     RunnerCall call =
-        RunnerScript.call(spec, resolver, run.taskSpec(task), List.of())
+        RunnerScript.call(spec, resolver, bound.spec(), List.of())
             .orElseThrow(() -> notAProgram(spec));
     TaskInputs.Builder inputs =
         TaskInputs.newBuilder()
@@ -66,6 +77,7 @@ record TaskInputsService(FileService files) {
             .putAllOptions(call.options())
             .removeOptions(RunnerScript.NO_RESULTS)
             .addAllCommand(call.items())
+            .addAllEnvAsFiles(spec.get(TaskOption.ENV_AS_FILES))
             .setSubdirectory(spec.files().workspace());
     call.params()
         .forEach(

@@ -57,7 +57,7 @@ import org.slf4j.LoggerFactory;
 public record SyncReports(JobService jobs, Consumer<AuditEntry.Builder> audit, Executor blocking) {
   private static final Logger LOG = LoggerFactory.getLogger(SyncReports.class);
 
-  /** Limits the job names in the task's outputs, to fit {@link Outcome#VALUES_BYTES_MAX}. */
+  /** Limits the job names in the task's outputs, to fit {@link Outcome#SMALL_VALUES_BYTES_MAX}. */
   private static final int NAMES_MAX = 12;
 
   /**

@@ -173,7 +173,7 @@ public record RunDetailService(RunFinder runs, RunService service, OutputSource 
                         matches.test(
                             children.get(at).getName(),
                             TaskState.valueOf(children.get(at).getState())))
-                .map(at -> Bounds.TASKS_MAX + at))
+                .map(at -> Bounds.RUN_TASKS_MAX + at))
         .toArray();
   }
 

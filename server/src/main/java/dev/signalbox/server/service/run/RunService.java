@@ -92,12 +92,13 @@ public record RunService(
         ? runs.live(caller, runs.reference(caller, request.getRun()))
             .filter(RunMessages::isSmall)
             .map(run -> withOutlook(RunMessages.full(run), run))
+            .filter(message -> !LargeValues.areOmitted(message))
         : Optional.empty();
   }
 
   public dev.signalbox.api.v1.Run get(Caller caller, GetRequest request) {
     Run run = runs.found(caller, Role.VIEWER, request.getRun());
-    return withOutlook(RunMessages.full(run), run);
+    return withOutlook(LargeValues.addTo(RunMessages.full(run), run, rules.blobs()), run);
   }
 
   /**

@@ -22,7 +22,9 @@ final class TaskPages {
   private final int size;
   private final BitSet upstreamFailed;
 
-  /** {@code matching} has ascending task indexes; children start at {@link Bounds#TASKS_MAX}. */
+  /**
+   * {@code matching} has ascending task indexes; children start at {@link Bounds#RUN_TASKS_MAX}.
+   */
   TaskPages(Run run, List<Task> children, int[] matching, int size) {
     this.run = run;
     this.children = children;
@@ -83,12 +85,12 @@ final class TaskPages {
   }
 
   private String name(int index) {
-    return index >= Bounds.TASKS_MAX ? task(index).getName() : run.taskSpec(index).name();
+    return index >= Bounds.RUN_TASKS_MAX ? task(index).getName() : run.taskSpec(index).name();
   }
 
   private Task task(int index) {
-    return index >= Bounds.TASKS_MAX
-        ? children.get(index - Bounds.TASKS_MAX)
+    return index >= Bounds.RUN_TASKS_MAX
+        ? children.get(index - Bounds.RUN_TASKS_MAX)
         : RunMessages.task(run, index, Integer.MAX_VALUE)
             .setUpstreamFailed(upstreamFailed.get(index))
             .build();

@@ -336,7 +336,8 @@ public final class WorkerCalls implements AutoCloseable {
     return replica
         .commands()
         .report(command)
-        .thenApply(decision -> UnsafeByteOperations.unsafeWrap(DecisionCodec.encode(decision)))
+        .thenApply(
+            decision -> UnsafeByteOperations.unsafeWrap(DecisionCodec.encodeForWorker(decision)))
         .thenApply(bytes -> ReportResponse.newBuilder().setDecision(bytes).build())
         .exceptionallyCompose(e -> CompletableFuture.failedStage(Status.UNAVAILABLE.asException()));
   }

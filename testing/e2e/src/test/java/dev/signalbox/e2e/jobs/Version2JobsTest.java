@@ -6,6 +6,7 @@ import dev.signalbox.api.v1.ApprovalAnswer;
 import dev.signalbox.api.v1.Run;
 import dev.signalbox.api.v1.RunRequest;
 import dev.signalbox.e2e.support.Await;
+import dev.signalbox.e2e.support.Client;
 import dev.signalbox.e2e.support.Launcher;
 import dev.signalbox.e2e.support.PolicyRuns;
 import dev.signalbox.e2e.support.SecuredServer;
@@ -55,10 +56,51 @@ class Version2JobsTest {
         succeeded(first.cli(first.admin, "job", "apply", dir.toString()));
         Files.delete(dir.resolve("in.txt"));
         assertReports(new PolicyRuns(first.channel(first.admin)), jobs);
+        assertLargeListArrives(new PolicyRuns(first.channel(first.admin)));
       } finally {
         second.discard();
       }
     }
+  }
+
+  private static void assertLargeListArrives(PolicyRuns runs) throws Exception {
+    String job =
+        """
+        version: 2
+        defaults: {runs-on: b}
+        tasks:
+          list:
+            runs-on: a
+            script: printf 'all:=["%060000d","%060000d","%060000d"]' 1 2 3 >>"$SIGNALBOX_VALUES"
+          each: {needs: list, for-each: "${tasks.list.all}", script: 'echo "copy=$SIGNALBOX_EACH" >>"$SIGNALBOX_VALUES"'}
+          compare:
+            needs: [list, each]
+            env: {LIST: "${tasks.list.all}", COPIES: "${tasks.each.copy}"}
+            env-as-files: [LIST, COPIES]
+            script: cmp "$LIST" "$COPIES"
+        """;
+    Run run = runs.ended(runs.api().run(Client.document(job)).getId());
+    assertThat(run.getState()).as(run.getMessage()).isEqualTo("SUCCEEDED");
+    assertThat(PolicyRuns.task(run, "list").getValuesMap())
+        .isEqualTo(Map.of("all", "[\"%060000d\",\"%060000d\",\"%060000d\"]".formatted(1, 2, 3)));
+  }
+
+  @Test
+  void aFailureHookRunsDespiteConflictingArtifacts() throws Exception {
+    String job =
+        """
+        version: 2
+        tasks:
+          part: {for-each: [a, b], script: echo $SIGNALBOX_EACH | tee same.txt >$SIGNALBOX_EACH.txt, artifacts: "*.txt"}
+          join: {needs: part, script: cat same.txt}
+        hooks: {on-failure: {script: ls}}
+        """;
+    PolicyRuns runs = SHARED.get().stub(PolicyRuns::new);
+    Run run = runs.ended(runs.api().run(Client.document(job)).getId());
+    assertThat(runs.result(run, "join")).contains("FAILED", "different contents");
+    assertThat(runs.result(run, "on-failure"))
+        .startsWith("SUCCEEDED ran without")
+        .endsWith("same.txt\na.txt\nb.txt\n");
   }
 
   private List<GeneratedFileJob> generate(List<String> labels) throws IOException {

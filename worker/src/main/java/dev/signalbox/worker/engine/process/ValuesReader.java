@@ -5,6 +5,7 @@ import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Outcome;
+import dev.signalbox.core.run.OutputPlan;
 import dev.signalbox.core.text.JsonArray;
 import dev.signalbox.core.value.TypedValue;
 import dev.signalbox.core.value.Values;
@@ -34,6 +35,9 @@ public record ValuesReader(
     Function<AttemptKey, Path> files,
     Function<AttemptKey, List<String>> secrets)
     implements AttemptListener {
+  /** Each line can add an entry for its type, and all must fit into one log entry. */
+  private static final int LARGE_LINES_MAX = 500;
+
   @Override
   public void started(AttemptKey key, long startedMs) {
     listener.started(key, startedMs);
@@ -90,6 +94,20 @@ public record ValuesReader(
               .toString()
               .lines()
               .toList();
+      if (file.length > Outcome.SMALL_VALUES_BYTES_MAX && lines.size() > LARGE_LINES_MAX) {
+        return rejected(
+            "outputs of more than %d bytes can have at most %d lines: write a list as one line, such as NAME:=[1, 2]"
+                .formatted(Outcome.SMALL_VALUES_BYTES_MAX, LARGE_LINES_MAX));
+      }
+      if (lines.stream()
+              .filter(line -> line.startsWith(OutputPlan.RESERVED))
+              .mapToLong(Bounds::bytes)
+              .sum()
+          > Outcome.SMALL_VALUES_BYTES_MAX) {
+        return rejected(
+            "its events, dataset updates and variables exceed %d bytes: send fewer in one task"
+                .formatted(Outcome.SMALL_VALUES_BYTES_MAX));
+      }
       return read(outcome, lines, secrets);
     } catch (CharacterCodingException e) {
       return rejected("they are not valid UTF-8");

@@ -14,7 +14,7 @@ import java.util.function.Consumer;
  * @param wanted false once the result is no longer needed
  * @param waiting receives the reason once retries have reached their longest pause
  */
-record RetryingBlobs(BlobPort port, BooleanSupplier wanted, Consumer<String> waiting)
+public record RetryingBlobs(BlobPort port, BooleanSupplier wanted, Consumer<String> waiting)
     implements BlobPort {
   private static final long PAUSE_MS_MAX = 2_000;
 

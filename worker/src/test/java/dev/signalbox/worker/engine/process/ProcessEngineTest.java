@@ -108,15 +108,22 @@ final class ProcessEngineTest extends ProgramContract {
 
   @Test
   void taskOutputsHaveByteLimit() {
-    String longest = "{ printf a=é; head -c 16380 /dev/zero | tr '\\0' x; } >\"$SIGNALBOX_VALUES\"";
-    assertThat(run(longest).values().texts().get("a")).hasSize(16_381);
-    current().start(order(key(2), new Action.Script(longest.replace("16380", "16381"))));
+    String longest =
+        "{ printf a=é; head -c 2999996 /dev/zero | tr '\\0' x; } >\"$SIGNALBOX_VALUES\"";
+    assertThat(run(longest).values().texts().get("a")).hasSize(2_999_997);
+    current().start(order(key(2), new Action.Script(longest.replace("2999996", "2999997"))));
     assertThat(recorder.awaitEnd(key(2)).message()).startsWith("SB-TASK-411: ");
   }
 
   @ParameterizedTest
   @ValueSource(
-      strings = {"echo rows", "echo 'a b=1'", "printf 'a=\\377'", "seq -s, 5000 | sed s/^/a=/"})
+      strings = {
+        "echo rows",
+        "echo 'a b=1'",
+        "printf 'a=\\377'",
+        "seq 5000 | sed s/^/a=/",
+        "seq -s, 5000 | sed s/^/signalbox_vars=/"
+      })
   void invalidTaskOutputsFailAttempt(String script) {
     Outcome outcome = run(script + " >\"$SIGNALBOX_VALUES\"");
     assertThat(outcome.state()).isEqualTo(AttemptState.FAILED);
