@@ -180,6 +180,23 @@ def test_a_server_gives_tasks_what_a_test_gives_them(project, each_version):
     subprocess.run([sys.executable, "alike.py"], cwd=project.directory, check=True)
 
 
+def test_a_long_list_reaches_a_map_and_a_script(project):
+    project.write("long.py", "def names(): return [str(i) * 9000 for i in range(3)]")
+    project.write(
+        "long.yaml",
+        """
+        version: 2
+        tasks:
+          looped: {python: "long:names"}
+          each: {needs: looped, for-each: "${tasks.looped.result}", script: "[ ${#SIGNALBOX_EACH} = 9000 ]"}
+          passed: {python: "long:names"}
+          whole: {needs: passed, env: {ALL: "${tasks.passed.result}"}, script: "[ ${#ALL} = 27010 ]"}
+        """,
+    )
+
+    assert_succeeded(project.run("long.yaml", "long"), project)
+
+
 def test_version_2_binds_values_in_sql_and_tells_a_hook_what_failed(project):
     project.write(
         "bound.py",

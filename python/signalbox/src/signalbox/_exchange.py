@@ -368,7 +368,7 @@ class Writer:
     def __init__(self, home: str, prefix: str, refusal: str = "", lists: str = "") -> None:
         """`refusal` says why files cannot be passed on, if they cannot.
 
-        `lists` has the comma-separated names of the outputs that a loop reads, at any size.
+        `lists` has the comma-separated names of the results that stay outputs at any size.
         """
         self.lists = lists.split(",")
         self.home = home

@@ -199,7 +199,10 @@ public final class Resolver {
   private TypedValue lengthOf(StoredValue list, Expression expression) throws ExpressionException {
     if (!expression.counts(sources) || list.items() == 0) {
       throw new ExpressionException(
-          expression.path() + " is large, and was not stored for this use; run its task again");
+          expression.path()
+              + StoredValue.UNREADABLE
+              + ValueNames.taskOf(expression.name(sources))
+              + " again");
     }
     return new TypedValue(Integer.toString(list.items()), ValueType.NUMBER);
   }

@@ -1,6 +1,7 @@
 package dev.signalbox.core.retry;
 
 import dev.signalbox.core.expression.EarlyVariables;
+import dev.signalbox.core.expression.StoredValue;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.CheckedTasks;
 import dev.signalbox.core.job.JobSpec;
@@ -29,6 +30,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.IntPredicate;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 // Exempt from file-length: one algorithm, whose steps share its working state.
@@ -294,7 +296,7 @@ public final class RetryPlanner {
       }
       if (!results.containsKey(spec.name())) {
         running.set(task);
-        if (!uncertain) {
+        if (!uncertain || needsStoredOutput(task)) {
           problems.add("task " + spec.name() + ": " + trial.task(task).message());
         }
       }
@@ -307,6 +309,12 @@ public final class RetryPlanner {
       altered.set(task);
     }
     inherit(task);
+  }
+
+  /** Whether the task has failed for lack of a reused output that is stored outside the log. */
+  private boolean needsStoredOutput(int task) {
+    String[] parts = trial.task(task).message().split(Pattern.quote(StoredValue.UNREADABLE), 2);
+    return parts.length == 2 && results.containsKey(parts[1].split(" ", 2)[0]);
   }
 
   private void inherit(int task) {

@@ -286,7 +286,7 @@ final class Expansion {
     // before the parameter check, whose cost grows with the job's size.
     long reserved = context.rules().flow().reservedBytes(registered.spec());
     reserve(reserved);
-    Values params = params(registered, call, inputs);
+    Values params = params(registered, call, inputs, one.callsInlineJob());
     if (one.callsInlineJob()) {
       params = InlineArguments.typed(params, call, inputs);
     }
@@ -336,7 +336,8 @@ final class Expansion {
   }
 
   /** All parameters of the nested job, checked like those of a run. */
-  private Values params(JobLookup.Called registered, Action.NestedJob call, Resolver inputs)
+  private Values params(
+      JobLookup.Called registered, Action.NestedJob call, Resolver inputs, boolean inline)
       throws ExpansionFailure {
     JobSpec job = registered.spec();
     try {
@@ -348,6 +349,12 @@ final class Expansion {
       if (problem.isEmpty()) {
         problem =
             SubmissionCheck.check(alone).stream().findFirst().map(Problem::toString).orElse("");
+      }
+      if (inline
+          && alone.params().values().stream()
+              .anyMatch(text -> Bounds.bytes(text) > Bounds.VALUE_BYTES_MAX)) {
+        throw new ExpansionFailure(
+            "a parameter of a group can have 64 KiB; pass a longer list as an artifact, or loop over it with for-each");
       }
       if (!problem.isEmpty()) {
         throw new ExpansionFailure(

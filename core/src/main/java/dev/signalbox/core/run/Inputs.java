@@ -59,6 +59,7 @@ public record Inputs(Run run, ValueRules rules) {
 
   private static boolean mayRead(TaskSpec reader, String output) {
     return Artifacts.outputsReadBy(reader).contains(output)
+        || reader.get(TaskOption.ITEM).stream().anyMatch(item -> item.contains(output))
         || reader.action().code().stream().anyMatch(code -> code.contains(output))
         || !(reader.files().sqlFile().isEmpty() || reader.get(TaskOption.STRICT_REFERENCES));
   }

@@ -29,7 +29,8 @@ import java.util.stream.Stream;
  *
  * @param stores false if all outputs stay in the log
  * @param evaluated names that stay in the log
- * @param lists names that a loop or a condition needs as a list
+ * @param lists names that a loop or a condition needs as a list, or that a Python function must not
+ *     pass as a file
  */
 public record OutputPlan(boolean stores, Set<String> evaluated, Set<String> lists) {
   public static final OutputPlan NONE = new OutputPlan(false, Set.of(), Set.of());
@@ -53,7 +54,30 @@ public record OutputPlan(boolean stores, Set<String> evaluated, Set<String> list
         plan.addReader(run.taskSpec(reader), run.taskSpec(at).name());
       }
     }
+    if (producer.action() instanceof Action.Python && producer.get(TaskOption.TYPED_VALUES)) {
+      plan.lists.addAll(readOutsidePython(run, task));
+    }
     return plan;
+  }
+
+  /** The task's outputs that other programs read, also through its loop or nested job. */
+  private static Set<String> readOutsidePython(Run run, int task) {
+    TaskSpec producer = run.taskSpec(task);
+    Set<String> names = new TreeSet<>();
+    if (run.enclosing(task) >= 0) {
+      readOutsidePython(run, run.enclosing(task))
+          .forEach(name -> names.add(producer.get(TaskOption.EXPORTS).getOrDefault(name, name)));
+    }
+    for (int index : run.spec().tasks().readers(task)) {
+      TaskSpec reader = run.taskSpec(index);
+      if (reader.action() instanceof Action.Program
+          && !(reader.action() instanceof Action.Python)) {
+        Artifacts.outputsReadBy(reader).stream()
+            .filter(name -> reader.sibling(ValueNames.taskOf(name)).equals(producer.name()))
+            .forEach(name -> names.add(name.substring(name.lastIndexOf('.') + 1)));
+      }
+    }
+    return names;
   }
 
   private void addReader(TaskSpec reader, String producer) {

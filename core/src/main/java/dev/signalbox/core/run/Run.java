@@ -221,7 +221,7 @@ public record Run(
   }
 
   /** The loop or the nested job that a task is part of, or -1. */
-  private int enclosing(int task) {
+  int enclosing(int task) {
     int loop = spec.indexOf(taskSpec(task).fanOut().of());
     return loop >= 0 && loop != task ? loop : spec.indexOf(taskSpec(task).parent());
   }

@@ -11,6 +11,7 @@ import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.Container;
 import dev.signalbox.core.job.Datasource;
+import dev.signalbox.core.job.FanOut;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.Parameter;
@@ -73,6 +74,12 @@ public final class SpecCheck {
    */
   public static List<Problem> ofExpansion(JobSpec job, List<TaskSpec> changed) {
     SpecCheck check = new SpecCheck();
+    for (TaskSpec task : changed) {
+      check.require(
+          Bounds.bytes(task.env().getOrDefault(FanOut.VARIABLE, "")) <= Bounds.VALUE_BYTES_MAX,
+          "tasks." + task.name(),
+          "its item exceeds 64 KiB; use smaller items, or the names of artifacts");
+    }
     check.needsMax = Bounds.RUN_TASKS_MAX;
     Set<String> needed = new LinkedHashSet<>();
     changed.forEach(

@@ -136,6 +136,9 @@ class FileVersionTest {
           command: [x, "${param.day}"] => write ${params.day}
           command: [x, "${{ inputs.day }}"] => write ${params.day}
           command: [x, "${{ steps.b.outputs.n }}"] => write ${tasks.b.n}
+          command: [x, "{{tasks.b.outputs.result}}"] => write ${tasks.b.result}
+          script: "echo {{ taskrun.value }}" => write ${each}
+          command: [x, "{{workflow.parameters.day}}"] => write ${params.day}
           command: [x, "{{ ds }}"] => write ${run.date}
           command: [x, "$params.day"] => write ${params.day}
           command: [x, "${params.day | upper}"] => the filters are

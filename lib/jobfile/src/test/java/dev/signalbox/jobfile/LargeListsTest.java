@@ -66,6 +66,7 @@ class LargeListsTest {
       false => if: L.0 != 'none', script: x
       false => for-each: "${L}", job: {command: [x, "${params.v}"]}, params: {v: "${each}"}
       false => for-each: ["${L.0}"], command: [x, "${each | json}"]
+          false => for-each: ["${L.0 | json}"], job: {command: [x, "${params.v}"]}, params: {v: "${each | json}"}
       false => for-each: "${L}", script: x, state: {seen: 0}
       false => wait-for: {approval: "${L.0}?"}
       """)
@@ -132,6 +133,42 @@ class LargeListsTest {
         submitted(FeatureLevel.CURRENT, "for-each: '${L}', script: " + "x".repeat(200_000));
     jobs.end("list", store(jobs, listed(names(200))));
     assertThat(jobs.task("use").message()).contains("SB-TASK-412", "33554432 bytes", "assets");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiterString = "=>",
+      textBlock =
+          """
+      2 => python: "a:b" => command: [x, "${tasks.list.result}"] => result
+      2 => python: "a:b", for-each: [a] => command: [x, "${tasks.list.result}"] => result
+      2 => job: {tasks: {t: {python: "a:b"}}, outputs: {all: "${tasks.t.result}"}} => command: [x, "${tasks.list.all}"] => result
+      2 => python: "a:b" => python: "a:c", params: {v: "${tasks.list.result}"} => ''
+      1 => python: "a:b" => command: [x, "${tasks.list.result}"] => ''
+      1 => python: "a:b" => python: "a:c", for-each: "${tasks.list.result}" => result
+      """)
+  void aPythonResultIsNoFileForReadersThatCannotOpenIt(
+      int version, String producer, String reader, String whole) {
+    JobDriver jobs = new JobDriver();
+    jobs.submit(
+        "{version: %d, tasks: {list: {%s}, use: {needs: list, %s}}}"
+            .formatted(version, producer, reader));
+    OutputPlan plan =
+        OutputPlan.of(jobs.run(), jobs.run().spec().indexOf(jobs.running().getFirst()));
+    assertThat(String.join(",", plan.lists())).isEqualTo(whole);
+  }
+
+  @Test
+  void aRetryThatNeedsAStoredOutputInAConditionIsRejectedAtOnce() {
+    String keys = "script: x}, last: {needs: use, script: x";
+    JobDriver jobs = submitted(FeatureLevel.CURRENT, keys);
+    jobs.end("list", store(jobs, listed(names(200))));
+    jobs.exit("use", 1);
+    var changed = submitted(FeatureLevel.CURRENT, keys + ", if: L.0 != 'x'").run().submission();
+    assertThat(jobs.plan(changed, RetryPlanner.Selection.UNFINISHED).problems())
+        .singleElement()
+        .asString()
+        .contains("run task list again");
   }
 
   @Test

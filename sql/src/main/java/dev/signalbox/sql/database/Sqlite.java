@@ -18,6 +18,8 @@ import java.util.Properties;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.sqlite.JDBC;
+import org.sqlite.SQLiteConnection;
+import org.sqlite.SQLiteLimits;
 
 /**
  * SQLite, in this process. A program uses one session, because a reader with unconsumed rows would
@@ -55,6 +57,10 @@ final class Sqlite extends JdbcDatabase {
     if (connection == null) {
       throw new SQLException("the URL is not a valid SQLite URL");
     }
+    // The driver's default of 1 MB is less than a bound list can take.
+    connection
+        .unwrap(SQLiteConnection.class)
+        .setLimit(SQLiteLimits.SQLITE_LIMIT_SQL_LENGTH, Integer.MAX_VALUE);
     return new Sqlite(connection);
   }
 

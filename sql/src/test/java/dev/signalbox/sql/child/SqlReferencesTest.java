@@ -61,6 +61,7 @@ class SqlReferencesTest {
       select id from t where id not in (${params.ids}) => 2
       select id from t where name in (${params.names}) => 1
       select id from t where name in ${params.text} => 1
+      select id from t where name in ${params.many} => 1
       select count(*) from t where id in ${params.nothing} or name in (${params.nothing}) => 0
       select count(*) from t where name not in ${params.nothing} => 3
       select id from t order by id limit ${params.two} => 1 2
@@ -93,6 +94,7 @@ class SqlReferencesTest {
     bind("instant", Kind.INSTANT, "2024-02-29T09:30:00+01:00");
     bind("ids", Kind.LIST, "[1, 3]");
     bind("names", Kind.LIST, "[\"O'Brien\", \"a,b\", \"0\"]");
+    bind("many", Kind.LIST, "[" + ("\"" + "x".repeat(110) + "\",").repeat(10_000) + "\"O'Brien\"]");
     bind("nothing", Kind.LIST, "[]");
     bind("column", Kind.TEXT, "name");
     bind("table", Kind.TEXT, ODD_NAME);

@@ -58,11 +58,12 @@ final class LargeOutputs {
                 if (loading.remove(key)) {
                   then.accept(loaded);
                 }
-              } catch (IOException e) {
+              } catch (IOException | RuntimeException e) {
+                IOException cause = e instanceof IOException io ? io : new IOException(e);
                 if (loading.remove(key)) {
                   listener.ended(
                       key,
-                      Outcome.failed(FileProblem.describe("read a large output", e))
+                      Outcome.failed(FileProblem.describe("read a large output", cause))
                           .withNote("run the task that wrote its large input again"));
                 }
               }
@@ -108,7 +109,7 @@ final class LargeOutputs {
                     try {
                       StoredOutputs.write(blobs, value.blob(), all.text(name).orElseThrow());
                       reported.putText(name, value.text());
-                    } catch (IOException e) {
+                    } catch (IOException | RuntimeException e) {
                       LOG.warn(
                           "event=output-not-stored attempt={} reason=\"{}\"",
                           end.key(),

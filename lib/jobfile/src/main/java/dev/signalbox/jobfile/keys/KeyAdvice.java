@@ -38,7 +38,9 @@ final class KeyAdvice {
       return typo;
     }
     if (known.contains(TaskKeys.FROM.name())) {
-      return "; write a list such as [a, b], or {from: 1, to: 12}";
+      return OTHER_NAMES.getOrDefault(plain, "").equals("= at-most")
+          ? "; write \"at-most\" beside \"for-each\""
+          : "; write a list such as [a, b], or {from: 1, to: 12}, or ${tasks.TASK.NAME}";
     }
     if (List.of("id", "type").contains(plain) && !known.contains(TaskKeys.SCRIPT.name())) {
       return "; remove it";

@@ -455,7 +455,7 @@ public final class TaskKeys {
       versioned(
           "typed-values",
           TaskOption.TYPED_VALUES,
-          "Whether [SQL outputs](../guides/task-outputs.md#sql-outputs) keep their types, and `for-each` never splits text at commas.");
+          "Whether [SQL outputs](../guides/task-outputs.md#sql-outputs) keep their types, `for-each` never splits text at commas, and a large Python result is never replaced by a path for other programs.");
 
   /** The keys that say what a task does. A task has exactly one of them. */
   public static final List<Key<TaskSpec, ?>> ACTIONS =

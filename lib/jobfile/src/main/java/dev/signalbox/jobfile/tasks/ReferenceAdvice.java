@@ -9,11 +9,12 @@ final class ReferenceAdvice {
   static String of(String text) {
     String meant =
         text.replaceAll("^[${\\s]+|[}\\s]+$", "")
-            .replaceFirst("(?i)^(params?|parameters|inputs)\\.", "params.")
+            .replaceFirst("(?i)^(params?|(workflow\\.|inputs\\.)?parameters|inputs)\\.", "params.")
             .replaceFirst("^(var\\.value|var|env)\\.", "vars.")
             .replaceFirst(
-                "^(task|steps|needs|outputs)\\.([\\w-]+)\\.(outputs\\.|vars\\.)?", "tasks.$2.")
-            .replaceFirst("^(item\\b|matrix\\.\\w+)", "each")
+                "^(tasks?|steps|needs|outputs)\\.([\\w-]+)\\.(outputs\\.(?:parameters\\.)?|vars\\.)?",
+                "tasks.$2.")
+            .replaceFirst("^(item\\b|taskrun\\.value|matrix\\.\\w+)", "each")
             .replaceFirst("^secret\\.", "secrets.")
             .replaceFirst("^ds$", "run.date")
             .replaceFirst("^ds_nodash$", "run.date | format %Y%m%d")

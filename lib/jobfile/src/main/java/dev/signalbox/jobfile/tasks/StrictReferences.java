@@ -49,7 +49,7 @@ public final class StrictReferences {
   public static final Pattern RESEMBLING =
       Pattern.compile(
           BRACED
-              + "|\\{\\{\\s*(?:ds|ds_nodash|ts|each|(?:params|vars?|inputs|outputs|tasks|run)\\.[\\w.]+)\\s*}}|\\$(?:params|vars|tasks)\\.[\\w.]+");
+              + "|\\{\\{\\s*(?:ds|ds_nodash|ts|each|taskrun\\.value|(?:workflow\\.parameters|params|vars?|inputs|outputs|tasks|run)\\.[\\w.]+)\\s*}}|\\$(?:params|vars|tasks)\\.[\\w.]+");
 
   /**
    * SQL has no other use for {@code ${name}}. A SQL file can be a template, with its own braces.

@@ -61,6 +61,7 @@ final class VersionDefaults {
             TaskOption.TYPED_VALUES,
             typed
                 && (!plain.fanOut().over().isEmpty()
+                    || plain.action() instanceof Action.Python
                     || (TaskKeys.SQL.isIn(fields) && references.mayContain(plain, "values."))));
     if (task.action() instanceof Action.Script(String text) && Shells.isShellScript(text)) {
       task = task.with(TaskOption.STOP_ON_ERROR, stops && COMPOUND.matcher(text.strip()).find());

@@ -25,6 +25,7 @@ import java.util.function.Function;
  */
 public final class Replica implements ReplicatedState {
   private final StateApplier applier;
+  private final WaitingRuns waitingRuns = new WaitingRuns(System::nanoTime);
   private final Log log;
   private final CommandRouter commands;
   private final LeaseGrants leases;
@@ -175,7 +176,7 @@ public final class Replica implements ReplicatedState {
 
   @Override
   public Optional<Run> live(RunId run) {
-    return state().run(run).map(live -> WaitingRuns.explained(live, state()));
+    return state().run(run).map(live -> waitingRuns.explained(live, state()));
   }
 
   /** The smallest id of a live run, or the largest long if there is none. */

@@ -2,14 +2,31 @@ package dev.signalbox.server.raft.replica;
 
 import dev.signalbox.core.queue.Shortages;
 import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.state.State;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
 
 /** Adds to a live run the reason why it cannot start. Uses only thread-safe reads. */
 final class WaitingRuns {
-  private WaitingRuns() {}
+  /** Finding a shortage visits every task, and a reader looks a run up for each of its attempts. */
+  private static final int CACHED_TASKS_MIN = 200;
 
-  static Run explained(Run run, State state) {
+  private static final long CACHED_NS = 1_000_000_000;
+
+  private record Shortage(long foundNs, Optional<String> why) {}
+
+  private final Map<RunId, Shortage> recent = new ConcurrentHashMap<>();
+  private final LongSupplier nanos;
+
+  WaitingRuns(LongSupplier nanos) {
+    this.nanos = nanos;
+  }
+
+  Run explained(Run run, State state) {
     if (state.held(run)) {
       String job = run.spec().name();
       return waiting(run, "job \"" + job + "\" is paused: `signalbox job resume " + job + "`");
@@ -27,6 +44,20 @@ final class WaitingRuns {
               + queue
               + " --concurrency N`, or cancel the run");
     }
+    return (run.tasks().size() < CACHED_TASKS_MIN
+            ? shortage(run, state)
+            : recentShortage(run, state))
+        .map(why -> waiting(run, why))
+        .orElse(run);
+  }
+
+  private Optional<String> recentShortage(Run run, State state) {
+    long nowNs = nanos.getAsLong();
+    recent.values().removeIf(each -> nowNs - each.foundNs() > CACHED_NS);
+    return recent.computeIfAbsent(run.id(), _ -> new Shortage(nowNs, shortage(run, state))).why();
+  }
+
+  private static Optional<String> shortage(Run run, State state) {
     var shortages = new Shortages(state.readyQueues());
     return shortages
         .overQuota(run)
@@ -34,9 +65,7 @@ final class WaitingRuns {
             () ->
                 shortages
                     .noWorker(run)
-                    .map(why -> why + ", but none is available; see signalbox workers"))
-        .map(why -> waiting(run, why))
-        .orElse(run);
+                    .map(why -> why + ", but none is available; see signalbox workers"));
   }
 
   private static Run waiting(Run run, String why) {

@@ -11,6 +11,7 @@ import dev.signalbox.api.v1.Task;
 import dev.signalbox.core.approval.Approvals;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.ApprovalForm;
+import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.Container;
 import dev.signalbox.core.job.Datasource;
 import dev.signalbox.core.job.JobSpec;
@@ -84,8 +85,12 @@ public final class RunMessages {
     int tasks = run.tasks().size();
     int attemptsEach = run.attemptsTotal() <= ATTEMPTS_MAX ? ATTEMPTS_MAX : ATTEMPTS_MAX / tasks;
     BitSet upstreamFailed = TaskOutcomes.upstreamFailed(run);
+    int failures = 0;
     for (int i = 0; i < tasks; i++) {
-      message.addTasks(task(run, i, attemptsEach).setUpstreamFailed(upstreamFailed.get(i)));
+      boolean failed = run.failsRun(i) && failures++ < Bounds.WHOLE_MESSAGES_MAX;
+      message.addTasks(
+          task(run, i, Math.max(attemptsEach, failed ? 1 : 0))
+              .setUpstreamFailed(upstreamFailed.get(i)));
     }
     dev.signalbox.api.v1.Run without = message.addAllTasks(ChildMessages.all(run)).build();
     if (without.getSerializedSize() >= RESPONSE_BYTES_MAX) {
