@@ -186,6 +186,7 @@ def test_a_long_list_reaches_a_map_and_a_script(project):
         "long.yaml",
         """
         version: 2
+        assets: [long.py]
         tasks:
           looped: {python: "long:names"}
           each: {needs: looped, for-each: "${tasks.looped.result}", script: "[ ${#SIGNALBOX_EACH} = 9000 ]"}
