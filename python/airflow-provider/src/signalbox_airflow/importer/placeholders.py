@@ -22,6 +22,8 @@ _Variable = _airflow.find("models.variable.Variable", "sdk.Variable")
 # These have copies of the fields, or are used only by the shim.
 _UNUSED = re.compile(r".*init_kwargs|_(init|unrendered)_\w+|email|doc(_\w+)?|on_\w+_callback")
 _EFFECTS = ("open", "os.", "shutil.", "socket.", "subprocess.")
+# The process that waits for this load is killed after loading._TIMEOUT_S, so this is shorter.
+_TIMEOUT_S = 300
 
 
 def _give_up(*_: Any) -> NoReturn:
@@ -58,18 +60,19 @@ class _Value:
 
 
 def load(file: str, options: Options) -> Arguments:
-    """Empty if the file's code depends on a value."""
+    """Empty if the file's code depends on a value, or if it hangs."""
     context = multiprocessing.get_context("fork")
     reader, writer = context.Pipe(duplex=False)
     process = context.Process(target=lambda: writer.send(_arguments(file, options)))
     process.start()
     writer.close()
     try:
-        found: Arguments = reader.recv()
+        found: Arguments = reader.recv() if reader.poll(_TIMEOUT_S) else {}
         return found
     except EOFError:
         return {}
     finally:
+        process.kill()
         process.join()
 
 
