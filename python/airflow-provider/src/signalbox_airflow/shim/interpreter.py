@@ -62,6 +62,7 @@ def serve(idle_s: float) -> NoReturn:
     for name in _COMMON_MODULES + (_OF_AIRFLOW_2 if is_2 else _OF_AIRFLOW_3):
         importlib.import_module(name)
     gc.freeze()
+    signal.alarm(0)
     signal.signal(signal.SIGCHLD, signal.SIG_IGN)
     used, loaded = time.monotonic(), _circumstances()
     while time.monotonic() - used < idle_s:

@@ -17,13 +17,20 @@ import sys
 _RUN_MARK = 1 << 61
 _ATTEMPT_MARK = 1 << 62
 _RUN_IDLE_MS = 60_000
+# As in the Python runner's warm.py. A task that gets no interpreter starts cold.
+_INTERPRETERS_MAX = 8
+_LOAD_SECONDS_MAX = 30
 _TASK_VARIABLES = ("SIGNALBOX_", "AIRFLOW_CONN_", "AIRFLOW_VAR_", "PWD", "OLDPWD")
 
 
 def main(arguments: list[str]) -> None:
     """The arguments of an interpreter are its idle time in milliseconds, and "serve"."""
     serves = "".join(arguments[:1]).isdigit()
-    if not serves:
+    if serves:
+        # The signal kills an interpreter that is stuck. `serve` cancels it after the load.
+        _signal.signal(_signal.SIGALRM, _signal.SIG_DFL)
+        _signal.alarm(_LOAD_SECONDS_MAX)
+    else:
         os.environ["PATH"] = os.pathsep.join([os.path.dirname(sys.executable), *os.get_exec_path()])
         code = _run_forked(arguments)
         if code is not None:
@@ -70,6 +77,7 @@ def _run_forked(arguments: list[str]) -> int | None:
         return None
     # The supervisor signals the fork itself.
     _signal.signal(_signal.SIGTERM, _signal.SIG_IGN)
+    connection.settimeout(None)
     connection.sendall(marshal.dumps((arguments, dict(os.environ), os.getcwd())))
     select.select([process], [], [])
     connection.setblocking(False)
@@ -86,23 +94,32 @@ def _connect(mark: int, idle_ms: int) -> _socket.socket:
     os.umask(umask := os.umask(0o077))
     limits = [resource.getrlimit(limit) for limit in range(resource.RLIMIT_RTTIME)]
     supervisor = os.environ.get("SIGNALBOX_ATTEMPT", "").rpartition("-")[0]
-    settings = [os.getuid(), supervisor, mark, sys.executable, sorted(env.items()), umask, limits]
+    owner = _blake2.blake2s(f"{os.getuid()} {supervisor}".encode(), digest_size=8).hexdigest()
+    prefix = f"signalbox-airflow-{owner}-"
+    settings = [mark, sys.executable, sorted(env.items()), umask, limits]
     with open(sys.argv[0], "rb") as shim:
         key = _blake2.blake2s(repr(settings).encode() + shim.read()).hexdigest()
-    address = "\0signalbox-airflow-" + key
+    address = "\0" + prefix + key
     listener = _socket.socket(_socket.AF_UNIX)
     try:
         listener.bind(address)
-        listener.listen(_socket.SOMAXCONN)
-        _start(listener.fileno(), env, mark, idle_ms)
+        if _count_addresses(prefix) <= _INTERPRETERS_MAX:
+            listener.listen(_socket.SOMAXCONN)
+            _start(listener.fileno(), env, mark, idle_ms)
     except OSError:
         pass  # It is running already.
     finally:
         listener.close()
     connection = _socket.socket(_socket.AF_UNIX)
+    connection.settimeout(_LOAD_SECONDS_MAX)
     connection.connect(address)
     check_user(connection)
     return connection
+
+
+def _count_addresses(prefix: str) -> int:
+    with open("/proc/net/unix", "rb") as sockets:
+        return len({line.split()[-1] for line in sockets if prefix.encode() in line})
 
 
 def _start(listener: int, env: dict[str, str], mark: int, idle_ms: int) -> None:
