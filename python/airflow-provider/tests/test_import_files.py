@@ -5,6 +5,7 @@ import json
 import os
 import random
 import runpy
+from pathlib import Path
 
 import pendulum
 import pytest
@@ -224,3 +225,34 @@ def test_nothing_that_can_change_is_frozen_or_left_out_without_a_report(tmp_path
     assert "../dags/load.sh" in text.splitlines()[1]
     params = yaml.safe_load(text)["params"]
     assert (params["n"]["default"], params["full"]["default"]) == (2, False)
+
+
+def test_a_private_environment_has_references_to_the_variables_that_no_task_sets(
+    tmp_path: Path,
+) -> None:
+    source = """
+        from airflow.providers.docker.operators.docker import DockerOperator as Docker
+        with DAG("private", default_args={"image": "etl:1", "command": "ls", "mount_tmp_dir": False}):
+            login = {"USER": Variable.get("user"), "PASSWORD": Variable.get("pw")}
+            Docker(task_id="login", environment={"USER": "a", "B": "b"}, private_environment=login)
+            Docker(task_id="literal", private_environment={"A": "in-the-dag"})
+            Docker(task_id="changing", private_environment={"A": Variable.get("a_failures")})
+            @task
+            def count(ti):
+                name = f"{ti.task_id}_failures"
+                Variable.set(name, "1")
+            count()
+        """
+    (tmp_path / "variables.json").write_text('{"user": "a", "pw": "b", "a_failures": "0"}')
+
+    report = import_dags(write_dag(tmp_path, source), f"--variables={tmp_path}/variables.json")
+
+    text = (tmp_path / "jobs/private.yaml").read_text()
+    in_shim = {note["task"] for note in report["notes"] if "runs in the shim" in note["message"]}
+    assert in_shim == {"literal", "changing"}
+    assert yaml.safe_load(text)["tasks"]["login"]["env"] == {
+        "USER": "${vars.user}",
+        "B": "b",
+        "PASSWORD": "${secrets.airflow-var-pw}",
+    }
+    assert "in-the-dag" not in text

@@ -6,6 +6,7 @@ import shutil
 import subprocess
 import tempfile
 from pathlib import Path
+from typing import Any
 
 import pytest
 from importing import PRELUDE, TIME, import_dags, log, results
@@ -192,3 +193,27 @@ def test_a_task_stays_in_the_shim_if_its_file_depends_on_a_value(tmp_path):
 
     assert [job["native"] for job in report["jobs"]] == [0] * len(uses)
     assert {e.name for e in tmp_path.iterdir()} == {"dags", "dev", "jobs", "variables.json"}
+
+
+@pytest.mark.parametrize("version", ["3", "2.11.2"])
+def test_native_tasks_follow_the_environment_that_their_file_reads(
+    version: str, cluster: Any, deploy: Any, admin: Any, tmp_path: Path
+) -> None:
+    name = f"environ{version[0]}"
+    (tmp_path / "env").write_text(f"{name}=eu\n{name}_pw=hunter2!\n")
+    report = deploy(
+        f"""
+        import os
+        REGION = os.getenv("{name}")
+        with DAG("{name}", schedule=None, start_date=START):
+            env = {{"PASSWORD": os.environ["{name}_pw"]}}
+            BashOperator(task_id="show", bash_command=f"echo {{REGION}} $(printf %s $PASSWORD | wc -c)", env=env)
+        """,
+        f"--env-file={tmp_path}/env",
+        version=version,
+    )
+    cli("variable", "set", f"env_{name}", "us", env=cluster.env)
+
+    assert report["jobs"][0]["native"] == 1
+    assert results(admin.run_job(name))["show"] == "us 8"
+    assert "hunter2" not in (tmp_path / f"jobs/{name}.yaml").read_text()

@@ -5,12 +5,14 @@ shape of a job: triggers, reads of XCom and of earlier runs, and which tasks can
 error at run time.
 """
 
+import ast
 import contextlib
 import functools
 import inspect
 import os
 import re
 import sys
+import textwrap
 from pathlib import Path
 from typing import Any
 
@@ -25,8 +27,9 @@ SET = "set variable"
 TRIGGERED = "triggered DAG"
 PULLED = "pulled task"
 FOUND_RUNS = "DAG whose runs it finds"
+_SETTERS = r"Variable\.(?:set|update|setdefault|delete)"
 _LOOKUPS = {
-    SET: rf"Variable\.(?:set|update|setdefault|delete)\({_ARGUMENT}",
+    SET: rf"{_SETTERS}\({_ARGUMENT}",
     TRIGGERED: rf"\b(?:trigger_dag_id\s*=(?!=)|trigger_dag\(){_ARGUMENT}",
     FOUND_RUNS: rf"\b(?:DagRun\.find|(?<!\.)get_last_dagrun)\({_ARGUMENT}",
     PULLED: rf"\bxcom_pull\((?:[^()]*\btask_ids\s*=\s*\[?|(?!\s*\w+\s*=)){_ARGUMENT}",
@@ -166,6 +169,8 @@ class Code:
                 name = literal or _resolve(path, scope)
                 if isinstance(name, str):
                     self.lookups.add((kind, name))
+                elif kind == SET:
+                    self.lookups |= {(kind, each) for each in _patterns_of_set(source)}
                 elif path != "None":
                     self.computed.add(kind)
         for section, key in re.findall(
@@ -218,6 +223,29 @@ def _source_of(code: Any) -> str:
 def _matches(pattern: str, text: str) -> list[Any]:
     """The tasks of a DAG share most of their code."""
     return sorted(set(re.findall(pattern, text, re.MULTILINE)))
+
+
+@functools.cache
+def _patterns_of_set(source: str) -> set[str]:
+    """The names of the variables that the code sets, with * for each computed part."""
+    try:
+        nodes = list(ast.walk(ast.parse(textwrap.dedent(source))))
+    except SyntaxError:
+        return {"*"}
+    bound = [e.id for e in nodes if isinstance(e, ast.Name) and isinstance(e.ctx, ast.Store)]
+    bound += [e.arg for e in nodes if isinstance(e, ast.arg)]
+    assigned = {ast.unparse(e.targets[0]): e.value for e in nodes if isinstance(e, ast.Assign)}
+
+    def pattern(node: ast.expr | None) -> str:
+        if isinstance(node, ast.Name) and bound.count(node.id) == 1:
+            node = assigned.get(node.id)
+        parts = node.values if isinstance(node, ast.JoinedStr) else [node]
+        texts = (str(e.value) if isinstance(e, ast.Constant) else "*" for e in parts)
+        return "".join(texts).replace("[", "*")
+
+    calls = (e for e in nodes if isinstance(e, ast.Call))
+    sets = (e for e in calls if re.search(_SETTERS + "$", ast.unparse(e.func)))
+    return {pattern(each.args[0] if each.args else None) for each in sets} or {"*"}
 
 
 def _function_of(member: Any) -> Any:

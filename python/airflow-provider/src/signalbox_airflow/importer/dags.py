@@ -49,7 +49,7 @@ def translate(dag: Any, file: str, options: Options, loaded: LoadedFile) -> Job:
     }
     job.read_while_loading = {name for kind, name in loaded.lookups if kind == "variable"}
     for code in everything:
-        job.sets |= code.names(SET) | ({"*"} if SET in code.computed else set())
+        job.sets |= code.names(SET)
     job.task_ids = [each.task_id for each in dag.topological_sort()]
     job.shim["env"]["SIGNALBOX_AIRFLOW_WITHOUT_XCOM"] = " ".join(translator.without_xcom) or None
     if names := sorted(translator.fixed_params):

@@ -6,7 +6,7 @@ import linecache
 import os
 import re
 import sys
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any
 from unittest import mock
@@ -70,11 +70,16 @@ def passed(options: Options, sent: list[Path], read: set[str]) -> tuple[set[str]
 
 
 @contextlib.contextmanager
-def recording(root: Path, read: set[tuple[str, str]]) -> Iterator[None]:
-    """Adds to `read` each variable that is asked for by name, by or for a file below `root`."""
+def recording(
+    root: Path, read: set[tuple[str, str]], replace: Callable[[str], Any] | None = None
+) -> Iterator[None]:
+    """Adds to `read` each variable that is asked for by name, by or for a file below `root`.
+
+    With `replace`, the caller gets its result instead of the value of one that tasks get.
+    """
     original = type(os.environ).__getitem__
 
-    def get(environ: Any, name: str) -> str:
+    def get(environ: Any, name: str) -> Any:
         frame: Any = sys._getframe(1)
         while frame.f_globals.get("__name__") in ("os", "collections.abc") and (
             frame.f_code.co_name in ("get", "getenv", "__contains__")
@@ -89,6 +94,8 @@ def recording(root: Path, read: set[tuple[str, str]]) -> Iterator[None]:
         value = original(environ, name)
         if by_name and _serves(frame, root):
             read.add((KIND, name))
+            if replace and is_passed(name):
+                return replace(name)
         return value
 
     with mock.patch.object(type(os.environ), "__getitem__", get):

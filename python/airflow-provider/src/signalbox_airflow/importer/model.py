@@ -1,5 +1,6 @@
 """The importer's input and its intermediate results, as plain data."""
 
+import fnmatch
 import os
 import sys
 from dataclasses import dataclass, field
@@ -65,7 +66,7 @@ class Options:
         return path.is_relative_to(self.project) and not is_installed
 
     def may_change(self, variable: str) -> bool:
-        return bool(self.changing & {variable, "*"})
+        return any(e == variable or fnmatch.fnmatchcase(variable, e) for e in self.changing)
 
     @property
     def can_look_up(self) -> bool:
@@ -161,7 +162,7 @@ class Job:
     lookups: set[tuple[str, str]] = field(default_factory=set)
     """By kind and name, what its file has read while it loaded, and its operators' connections."""
     sets: set[str] = field(default_factory=set)
-    """The variables that its tasks may set, and "*" if one computes the name."""
+    """The variables that its tasks may set, with * for each computed part of a name."""
     references_variables: bool = False
     """Whether a native task has the value that a variable has when the run is created."""
     needs_placeholders: bool = False

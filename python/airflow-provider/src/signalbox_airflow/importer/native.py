@@ -9,7 +9,7 @@ from typing import Any
 
 from signalbox_airflow import _imported
 from signalbox_airflow._airflow import V2, BaseOperator
-from signalbox_airflow.importer import arguments, services, values
+from signalbox_airflow.importer import arguments, placeholders, services, values
 from signalbox_airflow.importer.code import Code
 from signalbox_airflow.importer.loaded import LoadedFile
 from signalbox_airflow.importer.model import Job, Keys, NeedsAirflow, Options
@@ -116,8 +116,15 @@ class Native:
         self.require(
             "image command entrypoint environment working_dir user network_mode mounts mem_limit"
             " force_pull skip_on_exit_code auto_remove api_version mount_tmp_dir docker_url"
-            " container_name tty xcom_all"
+            " container_name tty xcom_all private_environment"
         )
+        # Its values must not appear in the job file, so each must become a reference.
+        private = task._private_environment
+        if private and not (
+            self.has_placeholders
+            and all(placeholders.TEMPLATE.fullmatch(str(each)) for each in private.values())
+        ):
+            raise NeedsAirflow("its private_environment has a value that is not a variable")
         if any(not url.startswith("unix://") for url in _listed(task.docker_url)):
             raise NeedsAirflow("it has a remote docker_url")
         if any(mount["Type"] not in ("bind", "volume") for mount in task.mounts):
@@ -134,6 +141,7 @@ class Native:
             "memory": re.sub(r"([KMG])B?$", r"\1iB", str(task.mem_limit or "").upper()),
         }
         keys = self._container(container, _words(task.command), task.environment)
+        keys["env"] |= self._env(private)
         if task.container_name or task.tty:
             self.job.note(task.task_id, "its container gets a generated name, and no terminal")
         return keys | {"workdir": task.working_dir, "runs-on": "docker"}
@@ -201,16 +209,17 @@ class Native:
             raise NeedsAirflow("it has " + ", ".join(others))
         if hooks(self.task) and self.code.mentions("xcom_pull"):
             raise NeedsAirflow("its callback may read its XCom")
-        # Variables come first, because a second load may free the task of them.
+        # Connections come last, because a second load may free the task of the others.
         for kind, name in sorted(values.defined(self.loaded.lookups), reverse=True):
-            if kind == "variable" and self.has_placeholders:
+            is_replaced = kind == "variable" or (kind != "connection" and not self.options.synced)
+            if is_replaced and self.has_placeholders:
                 continue
             # A sync imports again when a public variable changes.
             is_followed = (
                 self.options.synced and kind != "connection" and not self.options.may_change(name)
             )
             if not is_followed or values.is_secret(kind, name, None, self.options):
-                self.job.needs_placeholders |= kind == "variable"
+                self.job.needs_placeholders |= is_replaced
                 raise NeedsAirflow("its file reads variables or connections while it loads")
             self.job.references_variables = True
 

@@ -1,9 +1,10 @@
-"""Finds where a file puts the variables that it reads while it loads.
+"""Finds where a file puts the variables and environment variables that it reads while it loads.
 
 The file loads once more, with a placeholder for each value. If its code only passes them on or
 joins them with text, the same arguments can be templates, and so references in a native task.
 """
 
+import contextlib
 import multiprocessing
 import os
 import re
@@ -12,12 +13,14 @@ from collections.abc import Callable
 from typing import Any, NoReturn
 
 from signalbox_airflow import _airflow, _imported
+from signalbox_airflow.importer import environment
 from signalbox_airflow.importer.model import Options
 
 Arguments = dict[tuple[str, str], dict[str, Any]]
 """By DAG and task, the templated fields. It lacks a task that has a variable anywhere else."""
 
-_TEMPLATE = re.compile(r'\{\{ var\.value\["([\w.-]+)"] }}')
+TEMPLATE = re.compile(r'\{\{ var\.value\["(\$?[\w.-]+)"] }}')
+"""A name that starts with $ is that of an environment variable."""
 _Variable = _airflow.find("models.variable.Variable", "sdk.Variable")
 # These have copies of the fields, or are used only by the shim.
 _UNUSED = re.compile(r".*init_kwargs|_(init|unrendered)_\w+|email|doc(_\w+)?|on_\w+_callback")
@@ -59,6 +62,13 @@ class _Value:
         raise AttributeError(name)
 
 
+def source(name: str, options: Options) -> tuple[str, str, str | None]:
+    """The kind, name and value of what a template reads as `var.value[name]`."""
+    if name.startswith("$"):
+        return environment.KIND, name[1:], os.environ.get(name[1:])
+    return "variable", name, options.value("variable", name)
+
+
 def load(file: str, options: Options) -> Arguments:
     """Empty if the file's code depends on a value, or if it hangs."""
     context = multiprocessing.get_context("fork")
@@ -83,7 +93,7 @@ def applied(task: Any, arguments: Arguments, options: Options) -> Any:
         return None
 
     def filled(text: str) -> str:
-        return _TEMPLATE.sub(lambda found: options.value("variable", found[1]) or "", text)
+        return TEMPLATE.sub(lambda found: source(found[1], options)[2] or "", text)
 
     if any(_mapped(value, filled) != getattr(task, name) for name, value in fields.items()):
         return None
@@ -104,14 +114,23 @@ def _arguments(file: str, options: Options) -> Arguments:
 
     _Variable.get = staticmethod(get)
     sys.addaudithook(audit)
+    replacing = environment.recording(options.project, set(), lambda name: _Value("$" + name))
+    # A sync imports again when a public environment variable changes.
+    with contextlib.nullcontext() if options.synced else replacing:
+        bag = _airflow.load_file(options.dags, file)
     return {
         (task.dag_id, task.task_id): {
-            name: _mapped(getattr(task, name), str) for name in task.template_fields
+            name: _mapped(getattr(task, name), str) for name in _fields(task)
         }
-        for dag in _airflow.load_file(options.dags, file).dags.values()
+        for dag in bag.dags.values()
         for task in dag.tasks
         if _has_variables_only_in_fields(task)
     }
+
+
+def _fields(task: Any) -> list[str]:
+    """Airflow does not render DockerOperator's private_environment, but a native task can."""
+    return [*task.template_fields, *vars(task).keys() & {"_private_environment"}]
 
 
 def _has_variables_only_in_fields(task: Any) -> bool:
@@ -120,9 +139,9 @@ def _has_variables_only_in_fields(task: Any) -> bool:
     others = [
         value
         for name, value in vars(task).items()
-        if name not in task.template_fields and not _UNUSED.fullmatch(name)
+        if name not in _fields(task) and not _UNUSED.fullmatch(name)
     ]
-    return not _TEMPLATE.search(repr([others, task.params.dump()]))
+    return not TEMPLATE.search(repr([others, task.params.dump()]))
 
 
 def _mapped(value: Any, function: Callable[[str], str]) -> Any:

@@ -264,7 +264,7 @@ class Tasks:
             return None
         if keys is not None:
             job.native_count += 1
-            job.lookups |= {("variable", each) for each in own.variables}
+            job.lookups |= own.variables
             job.references_variables |= bool(own.variables)
             self.fixed_params |= own.params
             self._native_ids.add(task.task_id)

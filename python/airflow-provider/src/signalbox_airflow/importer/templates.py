@@ -14,11 +14,11 @@ import pendulum
 
 from signalbox_airflow import _imported
 from signalbox_airflow._airflow import V2
-from signalbox_airflow.importer import schedules, values
+from signalbox_airflow.importer import placeholders, schedules, values
 from signalbox_airflow.importer.model import Job, NeedsAirflow, Options
 
 REFERENCE = re.compile(r"\$\{(?:run|params|vars)\.[^{}]*}")
-_VARIABLE = re.compile(r"""\{\{ *var\.value(?:\.(\w+)|\[["']([\w.-]+)["']]) *}}""")
+_VARIABLE = re.compile(r"""\{\{ *var\.value(?:\.(\w+)|\[["'](\$?[\w.-]+)["']]) *}}""")
 _RESEMBLES_REFERENCE = re.compile(r"\$\{\s*(\w+\.|each\b)|\{[{%]")
 # These hold rendered text, in which a later filter could change a reference.
 _CAPTURES = (jinja2.nodes.FilterBlock, jinja2.nodes.AssignBlock, jinja2.nodes.Macro)
@@ -133,7 +133,7 @@ class Templates:
     def __init__(self, task: Any, job: Job, options: Options) -> None:
         self._task, self._job, self._options = task, job, options
         self.params: set[str] = set()
-        self.variables: set[str] = set()
+        self.variables: set[tuple[str, str]] = set()
         self.values: list[str] = []
         """What the references to variables and params stand for now."""
         is_triggered = task.dag_id in options.triggered
@@ -161,12 +161,13 @@ class Templates:
     def secret(self, text: str) -> str | None:
         """The reference, if the text is nothing but the template of a secret variable."""
         found = _VARIABLE.fullmatch(text)
-        name = found[1] or found[2] if found else ""
-        value = self._options.value("variable", name) if name else None
-        if value is None or not values.is_secret("variable", name, value, self._options):
+        if not found:
             return None
-        self._job.lookups.add(("variable", name))
-        return f"${{secrets.{_imported.secret_name('variable', name)}}}"
+        kind, name, value = placeholders.source(found[1] or found[2], self._options)
+        if value is None or not values.is_secret(kind, name, value, self._options):
+            return None
+        self._job.lookups.add((kind, name))
+        return f"${{secrets.{_imported.secret_name(kind, name)}}}"
 
     def render(self, text: str) -> str:
         dag = self._task.dag
@@ -192,15 +193,16 @@ class Templates:
             raise NeedsAirflow("it has text that resembles a reference")
         return rendered.replace("\0", "")
 
-    def _variable(self, name: str) -> _Placeholder:
-        value = self._options.value("variable", name)
-        if value is None or values.is_secret("variable", name, value, self._options):
+    def _variable(self, key: str) -> _Placeholder:
+        kind, name, value = placeholders.source(key, self._options)
+        if value is None or values.is_secret(kind, name, value, self._options):
             raise NeedsAirflow("it reads a variable that is secret or not exported")
-        if self._options.may_change(name):
+        if kind == "variable" and self._options.may_change(name):
             raise NeedsAirflow("it reads a variable, which a task may set")
-        self.variables.add(name)
+        self.variables.add((kind, name))
         self.values.append(value)
-        return _Placeholder(f"${{vars.{_imported.identifier(name)}}}")
+        (need,) = values.needs_of(kind, name, value, self._options)
+        return _Placeholder(f"${{vars.{need.name}}}")
 
     def _param(self, name: str) -> Any:
         params, declared = self._task.params, self._job.head["params"].get(name)

@@ -181,7 +181,9 @@ def declare(job: Job, passed: set[str], options: Options) -> None:
             job.needs.update(needs_of(kind, name, value, options))
         elif kind == environment.KIND and name not in os.environ and options.env_file is None:
             job.note("", f"the {kind} {name} is not set; if Airflow has it, pass --env-file")
-    for name in sorted(job.sets - {"*"}):
+        elif kind == environment.KIND and name in os.environ:
+            job.needs.update(needs_of(kind, name, os.environ[name], options))
+    for name in sorted(each for each in job.sets if "*" not in each):
         value = options.value("variable", name)
         is_new_secret = value is None and _airflow.suggests_secret(name)
         if is_new_secret or (value is not None and is_secret("variable", name, value, options)):
