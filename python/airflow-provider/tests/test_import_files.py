@@ -95,6 +95,7 @@ def test_containers_become_ordinary_tasks_unless_an_argument_would_be_lost(tmp_p
             limits = V1ResourceRequirements(limits={"cpu": "500m", "memory": "1Gi"})
             Pod(task_id="pod", cmds=["sh", "-c"], arguments=["ls"], env_vars={"A": "no"}, container_resources=limits)
             Docker(task_id="privileged", command="ls", privileged=True)
+            Docker(task_id="scratch", command="touch /tmp/airflow/a")
             Pod(task_id="account", arguments=["ls"], service_account_name="etl")
             BashOperator(task_id="login", bash_command="ls", env={"DB_PASSWORD": "in-the-dag"})
         """
@@ -105,6 +106,7 @@ def test_containers_become_ordinary_tasks_unless_an_argument_would_be_lost(tmp_p
     assert tasks["docker"] == {
         "container": {"image": "etl:1", "memory": "2GiB"},
         "command": ["load", "a b", "${run.logical_time | format %Y-%m-%d}"],
+        "env": {"AIRFLOW_TMP_DIR": "/tmp"},
         "strict-references": True,
         "runs-on": "docker",
         "artifacts-from": [],
@@ -118,7 +120,7 @@ def test_containers_become_ordinary_tasks_unless_an_argument_would_be_lost(tmp_p
         "artifacts-from": [],
     }
     in_shim = {note["task"] for note in report["notes"] if "runs in the shim" in note["message"]}
-    assert in_shim == {"privileged", "account", "login"}
+    assert in_shim == {"privileged", "scratch", "account", "login"}
     assert "in-the-dag" not in text
     assert report["exit"] == 0
 
@@ -256,3 +258,14 @@ def test_a_private_environment_has_references_to_the_variables_that_no_task_sets
         "PASSWORD": "${secrets.airflow-var-pw}",
     }
     assert "in-the-dag" not in text
+
+
+def test_a_relative_working_directory_needs_a_check(tmp_path: Path) -> None:
+    source = """
+        for name, cwd in (("relative", "."), ("absolute", "/srv")):
+            with DAG(name):
+                BashOperator(task_id="build", bash_command="make", cwd=cwd)
+        """
+    verdicts = import_dags(write_dag(tmp_path, source))["verdicts"]
+
+    assert (verdicts["check"], verdicts["ready"]) == (["relative"], ["absolute"])

@@ -141,6 +141,11 @@ class Native:
             "memory": re.sub(r"([KMG])B?$", r"\1iB", str(task.mem_limit or "").upper()),
         }
         keys = self._container(container, _words(task.command), task.environment)
+        if task.mount_tmp_dir:
+            # Airflow mounts an empty directory there. The container's own /tmp is as private.
+            if task.tmp_dir in str([keys, task.working_dir]):
+                raise NeedsAirflow(f"it uses the directory {task.tmp_dir}")
+            keys["env"]["AIRFLOW_TMP_DIR"] = "/tmp"
         keys["env"] |= self._env(private)
         if task.container_name or task.tty:
             self.job.note(task.task_id, "its container gets a generated name, and no terminal")

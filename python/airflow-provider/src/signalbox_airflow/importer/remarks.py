@@ -74,6 +74,9 @@ def _notes(task: Any, code: Code) -> dict[str, Any]:
             code.reads_earlier_xcom()
         ),
         "AIRFLOW_HOME is the attempt's copy of the project": code.mentions("AIRFLOW_HOME"),
+        "its cwd is relative to the job's copy of the project, which has only what the DAGs use": (
+            isinstance(cwd := arguments.value(task, "cwd"), str) and re.match(r"[^/{]", cwd)
+        ),
         "keeps its worker slot while it is deferred": (
             "BaseSensorOperator" not in _imported.base_names(task)
             and "TriggerDagRunOperator" not in _imported.base_names(task)
