@@ -29,6 +29,7 @@
     <module>extensions/kubernetes</module>
     <module>extensions/ml</module>
     <module>extensions/notify</module>
+    <module>extensions/otel</module>
     <module>extensions/s3</module>
     <module>extensions/secrets</module>
     <module>extensions/sftp</module>

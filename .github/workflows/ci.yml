@@ -75,7 +75,7 @@ jobs:
       - run: .ci/run --full ${{ matrix.part }}
         timeout-minutes: 90
 
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v6
         if: failure()
         with:
           name: test-reports-${{ matrix.part }}-${{ github.run_attempt }}

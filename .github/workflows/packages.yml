@@ -42,7 +42,7 @@ jobs:
 
       - run: .ci/try-wheels target/package/wheels
 
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v6
         with:
           name: packages-${{ matrix.architecture }}
           path: |
@@ -67,7 +67,7 @@ jobs:
           distribution: temurin
           java-version: "25"
 
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v7
         with:
           name: packages-amd64
           path: ${{ runner.temp }}/packages

@@ -122,7 +122,10 @@ nav:
           - operations/load-balancer.md
       - Operate:
           - operations/cluster.md
+          - operations/workers.md
+          - operations/cluster-file.md
           - operations/monitoring.md
+          - operations/opentelemetry.md
           - operations/troubleshooting.md
           - operations/backup.md
           - operations/retention.md

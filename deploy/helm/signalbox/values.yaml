@@ -34,6 +34,8 @@ server:
     worker:
       # Each task pod occupies a slot.
       slots: 64
+  # How long a replaced pod waits for the commands and SQL that run inside it. Task pods continue anyway.
+  shutdownGraceSeconds: 120
   javaOptions: -Xmx1g
   # Besides the heap, allow about 1 GiB for each SQL program that runs on the server itself.
   resources:
@@ -85,6 +87,16 @@ workers:
     worker:
       slots: 8
       labels: [workers]
+  # How long a replaced or removed pod waits for its tasks. Make it longer than your longest task.
+  shutdownGraceSeconds: 3600
+  # Scales the workers with KEDA, in place of "replicas". It needs monitoring.enabled.
+  autoscaling:
+    # A Prometheus that scrapes the servers, such as http://prometheus-operated.monitoring:9090. Empty: no autoscaling.
+    prometheusUrl: ""
+    # The runs-on labels of the tasks to scale for, sorted and separated by commas.
+    runsOn: workers
+    minReplicas: 0
+    maxReplicas: 10
   javaOptions: -Xmx256m
   resources:
     requests: {cpu: 250m, memory: 512Mi}

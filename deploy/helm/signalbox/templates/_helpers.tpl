@@ -55,6 +55,7 @@ join:
 {{- define "signalbox.serverDefaults" -}}
 {{- $name := include "signalbox.name" . -}}
 {{ include "signalbox.nodeConfig" . }}
+worker: {shutdown-grace: {{ int .Values.server.shutdownGraceSeconds }}s}
 listen: 0.0.0.0:7070
 http: 0.0.0.0:7080
 {{- with .Values.publicUrl | default (and .Values.ingress.host (printf "https://%s" .Values.ingress.host)) }}
@@ -97,13 +98,15 @@ pod.yaml: |
 
 {{- define "signalbox.workerFiles" -}}
 worker.yaml: |
-  {{- mergeOverwrite (include "signalbox.nodeConfig" . | fromYaml) .Values.workers.config | toYaml | nindent 2 }}
+  {{- $grace := dict "worker" (dict "shutdown-grace" (printf "%ds" (int .Values.workers.shutdownGraceSeconds))) }}
+  {{- mergeOverwrite (include "signalbox.nodeConfig" . | fromYaml) $grace .Values.workers.config | toYaml | nindent 2 }}
 {{- end -}}
 
 {{/* The pod fields that servers and workers share. Takes "root", and "own" with the values of either. */}}
 {{- define "signalbox.podFields" -}}
 automountServiceAccountToken: false
 enableServiceLinks: false
+terminationGracePeriodSeconds: {{ add .own.shutdownGraceSeconds 30 }}
 securityContext: {{ toJson .root.Values.podSecurityContext }}
 {{- with .root.Values.image.pullSecrets }}
 imagePullSecrets:

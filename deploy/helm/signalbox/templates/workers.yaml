@@ -1,4 +1,4 @@
-{{- if .Values.workers.replicas }}
+{{- if or .Values.workers.replicas .Values.workers.autoscaling.prometheusUrl }}
 {{- $name := printf "%s-worker" (include "signalbox.name" .) }}
 {{- $own := .Values.workers }}
 {{- $selector := set (include "signalbox.selector" . | fromYaml) "app.kubernetes.io/component" "worker" }}
@@ -17,7 +17,9 @@ metadata:
   namespace: {{ .Release.Namespace | quote }}
   labels: {{- include "signalbox.labels" . | nindent 4 }}
 spec:
+  {{- if not $own.autoscaling.prometheusUrl }}
   replicas: {{ $own.replicas }}
+  {{- end }}
   selector:
     matchLabels: {{- toYaml $selector | nindent 6 }}
   template:
@@ -49,4 +51,28 @@ spec:
         {{- range $own.volumes }}
         - {{ toJson . }}
         {{- end }}
+{{- with $own.autoscaling.prometheusUrl }}
+{{- if not $.Values.monitoring.enabled }}
+{{- fail "workers.autoscaling needs monitoring.enabled" }}
+{{- end }}
+{{- $series := printf "{namespace=%q, runs_on=%q}" $.Release.Namespace $own.autoscaling.runsOn }}
+---
+apiVersion: keda.sh/v1alpha1
+kind: ScaledObject
+metadata:
+  name: {{ $name }}
+  namespace: {{ $.Release.Namespace | quote }}
+  labels: {{- include "signalbox.labels" $ | nindent 4 }}
+spec:
+  scaleTargetRef: {name: {{ $name }}}
+  minReplicaCount: {{ $own.autoscaling.minReplicas }}
+  maxReplicaCount: {{ $own.autoscaling.maxReplicas }}
+  triggers:
+    - type: prometheus
+      metadata:
+        serverAddress: {{ quote . }}
+        # Every server reports the whole cluster. The threshold is the number of tasks for one worker.
+        query: {{ printf "max(signalbox_waiting_tasks%s + signalbox_running_tasks%s) or vector(0)" $series $series | quote }}
+        threshold: {{ $own.config.worker.slots | quote }}
+{{- end }}
 {{- end }}

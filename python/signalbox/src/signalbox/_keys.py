@@ -339,6 +339,7 @@ class Identity(TypedDict, total=False):
     azure_client: str
     google_provider: str
     google_service_account: str
+    google_project: str
     files: Mapping[str, object]
 
 

@@ -5,6 +5,7 @@ import math
 import numbers
 import os
 import re
+import sys
 from collections.abc import Iterable, Mapping, Sequence
 from datetime import timedelta
 from pathlib import Path
@@ -107,6 +108,15 @@ def check_sql_names(params: Iterable[str]) -> None:
             )
 
 
+def _traceparent() -> str:
+    """The current OpenTelemetry span if the program has one, or else $TRACEPARENT."""
+    trace = sys.modules.get("opentelemetry.trace")
+    span = trace.get_current_span().get_span_context() if trace else None
+    if span and span.is_valid:
+        return f"00-{span.trace_id:032x}-{span.span_id:016x}-{span.trace_flags:02x}"
+    return os.environ.get("TRACEPARENT", "")
+
+
 def _fields(namespace: str, options: RunOptions) -> dict[str, Any]:
     """The fields of a RunRequest that the options set."""
     if unknown := options.keys() - RunOptions.__annotations__.keys():
@@ -114,6 +124,7 @@ def _fields(namespace: str, options: RunOptions) -> dict[str, Any]:
         raise TypeError(f"unexpected keyword argument {min(unknown)!r}; the options are {known}")
     fields: dict[str, Any] = {key: value for key, value in options.items() if value is not None}
     fields["params"] = texts("params", options.get("params"))
+    fields["traceparent"] = _traceparent()
     fields["tasks"] = names(options.get("tasks"))
     for key in fields.keys() & {"name", "queue", "request_id", "from_run"}:
         _expect(key, fields[key], str, "a str")

@@ -15,6 +15,7 @@ import dev.signalbox.server.cluster.OtherServers;
 import dev.signalbox.server.cluster.SignOff;
 import dev.signalbox.server.extension.ApiExtension;
 import dev.signalbox.server.ops.Operations;
+import dev.signalbox.server.ops.settings.ClusterFileService;
 import dev.signalbox.server.platform.DataDir;
 import dev.signalbox.server.platform.ServerContext;
 import dev.signalbox.server.platform.StartException;
@@ -26,6 +27,7 @@ import dev.signalbox.server.platform.runtime.SystemdService;
 import dev.signalbox.server.platform.runtime.Ticker;
 import dev.signalbox.server.platform.runtime.WarmUpThreads;
 import dev.signalbox.server.raft.Raft;
+import dev.signalbox.server.raft.replica.AttachedWorker;
 import dev.signalbox.server.raft.replica.Replay;
 import dev.signalbox.server.raft.replica.Replica;
 import dev.signalbox.server.raft.replica.StateApplier;
@@ -58,6 +60,7 @@ import dev.signalbox.server.worker.LocalWorker;
 import dev.signalbox.server.worker.session.WorkerCalls;
 import dev.signalbox.spi.Extensions;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -185,13 +188,15 @@ public final class Server implements AutoCloseable {
     var others = new OtherServers(id, raft.log().group(), channels);
     var local = new Cluster.Local(listeners::grpcAddress, this::uiUrl, worker::hasOldSupervisor);
     cluster = new Cluster(context, raft, others, local);
-    raft.replica().workers().linkTo(this::uiUrl);
+    raft.replica().workers().linkTo(new AttachedWorker.Links(this::uiUrl, config.otel().isOn()));
     store = new Store(context, cluster, archive, output);
     rules = rules(stores);
     var backend = Services.Backend.of(cluster, store, context.blocking());
     services = Services.of(backend, new TokenCodec(dataDir.key()), rules, this::facts);
     security = new Security(context, keys, cluster, store.history());
-    openExtensions(new ApiExtension.Host(context, others, services, security.store()));
+    openExtensions(
+        new ApiExtension.Host(
+            context, others, services, security.store(), raft.applier()::onAppliedAsLeader));
     operations = new Operations(context, cluster, store, security, worker);
   }
 
@@ -259,6 +264,7 @@ public final class Server implements AutoCloseable {
           extensions.forEach(each -> each.register(table));
           workers.register(table);
           operations.register(table);
+          new ClusterFileService(services, security.store()).register(table);
           return new Api(services, table);
         },
         security::authenticator);
@@ -351,7 +357,9 @@ public final class Server implements AutoCloseable {
     }
     var warmUp = new WarmUp(dataDir.root(), worker.forWarmUp(), () -> replica.read(State::nextRun));
     closing.add("warm-up", warmUp.start(context.local()));
-    closing.add(SIGN_OFF, new SignOff(cluster, replica));
+    closing.add(
+        SIGN_OFF,
+        new SignOff(cluster, replica, config.worker().shutdownGrace().orElse(Duration.ZERO)));
     if (context.local()) {
       new IdleWatch(config.localIdle(), gate, raft.applier()::busy)
           .every(context.ticker(), () -> end.complete(Optional.empty()));

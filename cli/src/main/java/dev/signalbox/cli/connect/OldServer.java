@@ -3,6 +3,7 @@ package dev.signalbox.cli.connect;
 import dev.signalbox.api.v1.ApplyJobsRequest;
 import dev.signalbox.api.v1.BackfillRequest;
 import dev.signalbox.api.v1.ClearTaskStateRequest;
+import dev.signalbox.api.v1.DrainRequest;
 import dev.signalbox.api.v1.GetDatasetRequest;
 import dev.signalbox.api.v1.GetRequest;
 import dev.signalbox.api.v1.GetServerInfoRequest;
@@ -15,6 +16,7 @@ import dev.signalbox.api.v1.Policy;
 import dev.signalbox.api.v1.RecentRunsRequest;
 import dev.signalbox.api.v1.RunRequest;
 import dev.signalbox.api.v1.RunStatisticsGrpc;
+import dev.signalbox.api.v1.SecretStoreSettings;
 import dev.signalbox.api.v1.SendEventRequest;
 import dev.signalbox.api.v1.SetValueRequest;
 import dev.signalbox.api.v1.SignalboxGrpc;
@@ -71,26 +73,27 @@ public final class OldServer implements ClientInterceptor {
         if (!newest.isEmpty() && supportedLevel(next) < FeatureLevel.L5.number()) {
           throw unsupported(newest);
         }
-        if (hasKey(request) && supportedLevel(next) < FeatureLevel.L6.number()) {
-          throw unsupported(List.of("--key"));
-        }
-        if (request instanceof Policy policy
-            && policy.getAddressesCount() > 0
-            && supportedLevel(next) < FeatureLevel.L6.number()) {
-          throw unsupported(List.of("--addresses"));
+        List<String> latest = sinceLevel6(request);
+        if (!latest.isEmpty() && supportedLevel(next) < FeatureLevel.L6.number()) {
+          throw unsupported(latest);
         }
         super.sendMessage(request);
       }
     };
   }
 
-  private static boolean hasKey(Object request) {
-    return switch (request) {
-      case UpdateDatasetRequest update -> !update.getKey().isEmpty();
-      case GetDatasetRequest get -> !get.getKey().isEmpty();
-      case BackfillRequest backfill -> backfill.getKeysCount() > 0;
-      default -> false;
-    };
+  private static List<String> sinceLevel6(Object request) {
+    return inUse(
+        switch (request) {
+          case UpdateDatasetRequest update -> Map.of("--key", !update.getKey().isEmpty());
+          case GetDatasetRequest get -> Map.of("--key", !get.getKey().isEmpty());
+          case BackfillRequest backfill -> Map.of("--key", backfill.getKeysCount() > 0);
+          case Policy policy -> Map.of("--addresses", policy.getAddressesCount() > 0);
+          case DrainRequest drain -> Map.of("--deadline", drain.hasDeadline());
+          case SecretStoreSettings store ->
+              Map.of("--sts-address", !store.getStsAddress().isEmpty());
+          default -> Map.of();
+        });
   }
 
   private static StatusRuntimeException unsupported(List<String> features) {
@@ -187,11 +190,10 @@ public final class OldServer implements ClientInterceptor {
 
   /** Probes for the RunStatistics service, which came in the same release as the filters. */
   private static boolean lacksRunFilters(Channel channel) {
-    return isUnimplemented(
-        () ->
-            RunStatisticsGrpc.newBlockingStub(channel)
-                .withDeadlineAfter(PROBE_SECONDS, TimeUnit.SECONDS)
-                .recent(RecentRunsRequest.getDefaultInstance()));
+    return isUnimplemented(() ->
+        RunStatisticsGrpc.newBlockingStub(channel)
+            .withDeadlineAfter(PROBE_SECONDS, TimeUnit.SECONDS)
+            .recent(RecentRunsRequest.getDefaultInstance()));
   }
 
   private static List<String> ignoredByFirstRelease(Object request) {
@@ -212,11 +214,10 @@ public final class OldServer implements ClientInterceptor {
 
   /** The first two releases report the same version, but only the first lacks the Why call. */
   public static boolean isFirstRelease(Channel channel) {
-    return isUnimplemented(
-        () ->
-            SignalboxGrpc.newBlockingStub(channel)
-                .withDeadlineAfter(PROBE_SECONDS, TimeUnit.SECONDS)
-                .why(GetRequest.getDefaultInstance()));
+    return isUnimplemented(() ->
+        SignalboxGrpc.newBlockingStub(channel)
+            .withDeadlineAfter(PROBE_SECONDS, TimeUnit.SECONDS)
+            .why(GetRequest.getDefaultInstance()));
   }
 
   private static boolean isUnimplemented(Runnable probe) {

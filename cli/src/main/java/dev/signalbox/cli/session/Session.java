@@ -21,6 +21,7 @@ import dev.signalbox.cli.local.LocalServer;
 import dev.signalbox.cli.terminal.CliException;
 import dev.signalbox.cli.terminal.ExitCode;
 import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.run.TraceContext;
 import io.grpc.Channel;
 import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
@@ -46,9 +47,15 @@ public final class Session implements AutoCloseable {
   private final Optional<Path> local;
   private final Optional<RemoteEndpoint> remote;
   private final String options;
+  private final String traceparent;
 
   private Session(
-      Link link, Optional<Path> local, Optional<RemoteEndpoint> remote, String options) {
+      ProcessContext context,
+      Link link,
+      Optional<Path> local,
+      Optional<RemoteEndpoint> remote,
+      String options) {
+    this.traceparent = context.variable(TraceContext.VARIABLE, "");
     this.link = link;
     this.local = local;
     this.remote = remote;
@@ -71,7 +78,8 @@ public final class Session implements AutoCloseable {
     if (target.isPresent()) {
       RemoteEndpoint remote = target.get().endpoint();
       named += options.server == null ? "" : "--server " + remote.describe() + " ";
-      return new Session(new Link(remote, notices), Optional.empty(), Optional.of(remote), named);
+      return new Session(
+          context, new Link(remote, notices), Optional.empty(), Optional.of(remote), named);
     }
     Path dataDir = dataDir(context, options);
     if (options.needsExistingCluster() && LocalServer.isUnused(dataDir)) {
@@ -86,13 +94,18 @@ public final class Session implements AutoCloseable {
     }
     LocalServer server = new LocalServer(dataDir, context.nodes(), notices);
     named += options.dataDir == null ? "" : "--data-dir " + quoted(dataDir.toString()) + " ";
-    return new Session(new Link(server, notices), Optional.of(dataDir), Optional.empty(), named);
+    return new Session(
+        context, new Link(server, notices), Optional.of(dataDir), Optional.empty(), named);
   }
 
   /** Connects to the given servers, ignoring options and environment variables. */
   public static Session open(ProcessContext context, RemoteEndpoint remote) {
     return new Session(
-        new Link(remote, text -> say(context, text)), Optional.empty(), Optional.of(remote), "");
+        context,
+        new Link(remote, text -> say(context, text)),
+        Optional.empty(),
+        Optional.of(remote),
+        "");
   }
 
   public static void say(ProcessContext context, String text) {
@@ -179,7 +192,8 @@ public final class Session implements AutoCloseable {
   }
 
   /** Submits a run once. If the response is lost, it is resent with the same request id. */
-  public Job submit(RunRequest request) {
+  public Job submit(RunRequest given) {
+    RunRequest request = given.toBuilder().setTraceparent(traceparent).build();
     AtomicBoolean open = new AtomicBoolean();
     try {
       return call(stub -> run(stub, request, open));

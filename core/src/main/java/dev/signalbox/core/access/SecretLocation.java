@@ -19,7 +19,7 @@ public record SecretLocation(String store, String path, String field) {
   private static final String STORED = "from:";
 
   private static final Pattern TEXT =
-      Pattern.compile("([^:]+):([\\w.@+=:!/-]{1,1024})(?:#([^\\p{Cntrl}]{1,256}))?");
+      Pattern.compile("([^:]+):([\\w.@+=:!/ -]{1,1024})(?:#([^\\p{Cntrl}]{1,256}))?");
 
   public static Optional<SecretLocation> parse(String text) {
     Matcher parts = TEXT.matcher(text);

@@ -92,6 +92,11 @@ public final class TaskVariables {
     return outcome.with(outcome.values().filter(name -> !name.equals(OUTPUT)));
   }
 
+  /** Whether a task has set the variable last, so that it is a job's data and not a setting. */
+  public static boolean isSetByTask(SharedValue variable) {
+    return variable.author().matches("run r[0-9]+ of \\S+");
+  }
+
   private static boolean covers(List<String> names, String name) {
     return names.contains(ALL) || names.contains(name);
   }

@@ -4,6 +4,7 @@ import dev.signalbox.core.attempt.AttemptCommand.AssignTasks;
 import dev.signalbox.core.machine.Command;
 import dev.signalbox.core.queue.Placement;
 import dev.signalbox.core.queue.ReadyQueues;
+import dev.signalbox.core.queue.ReservationRules;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunEvent;
 import dev.signalbox.core.run.RunEvolution;
@@ -64,8 +65,10 @@ public final class AssignmentPlanner {
 
   private List<AssignTasks.Assignment> choose(AttemptCommand.Fill fill) {
     List<AssignTasks.Assignment> chosen = new ArrayList<>();
+    ReservationRules rules = state.placementRules().reservations(state, state.clockMs());
     while (chosen.size() < ASSIGNMENTS_MAX) {
-      Placement.Choice next = Placement.next(readyQueues, fill.eligible(readyQueues)).orElse(null);
+      Placement.Choice next =
+          Placement.next(readyQueues, fill.eligible(readyQueues), rules).orElse(null);
       if (next == null) {
         break;
       }

@@ -13,6 +13,7 @@ import dev.signalbox.core.queue.ReadyQueues;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.ChildTask;
 import dev.signalbox.core.run.Outcome;
+import dev.signalbox.core.run.Requeue;
 import dev.signalbox.core.run.RunCodec;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.TaskRef;
@@ -113,7 +114,7 @@ public sealed interface AttemptCommand extends Command {
     }
   }
 
-  /** Reports why an attempt has not started yet. */
+  /** Reports why an attempt has not started yet. A wait for a secret store frees its slot. */
   record ReportWaiting(AttemptKey key, String why) implements AttemptCommand {
     private static final int TAG = 30;
 
@@ -123,6 +124,9 @@ public sealed interface AttemptCommand extends Command {
 
     @Override
     public void write(ByteWriter out) {
+      if (Requeue.isStoreWait(why)) {
+        out.uses(Feature.REQUEUED_ATTEMPTS);
+      }
       writeKey(key, out.u8(TAG)).string(why);
     }
   }

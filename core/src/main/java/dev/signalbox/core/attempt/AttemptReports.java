@@ -7,17 +7,17 @@ import dev.signalbox.core.machine.Effect;
 import dev.signalbox.core.machine.Step;
 import dev.signalbox.core.queue.QueueEvent;
 import dev.signalbox.core.queue.WorkerSlots;
+import dev.signalbox.core.run.Adoption;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.Outcome;
+import dev.signalbox.core.run.Requeue;
 import dev.signalbox.core.run.Run;
-import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunRules;
 import dev.signalbox.core.run.StopCause;
 import dev.signalbox.core.run.TaskRef;
 import dev.signalbox.core.run.WorkerId;
 import dev.signalbox.core.submission.TaskEvents;
 import dev.signalbox.core.taskstate.TaskStateDecisions;
-import dev.signalbox.core.validation.Engines;
 import java.util.List;
 import java.util.Optional;
 
@@ -47,7 +47,7 @@ public final class AttemptReports {
     double jitter = loss.random();
     for (TaskRef ref : List.copyOf(worker.get().held())) {
       Run run = step.state().run(ref);
-      if (loss.handsOverPods() && mayHandOver(run, ref.task())) {
+      if (loss.handsOverPods() && Adoption.isPossible(run, ref.task())) {
         step.rulesOf(run.id()).handOver(ref.task());
         continue;
       }
@@ -55,19 +55,15 @@ public final class AttemptReports {
       AttemptKey key = run.key(ref.task(), run.liveAttempt(ref.task()));
       step.tell(new Effect.StopAttempt(key, id, StopCause.CANCEL, 0));
       String why = step.state().rules().texts().lostWorker(id);
-      step.rulesOf(new RunId(ref.run())).attemptEnded(ref.task(), Outcome.lost(why), jitter);
+      boolean neverStarts = Requeue.waitsForStore(run.liveAttempt(ref.task()));
+      step.rulesOf(run.id())
+          .attemptEnded(ref.task(), neverStarts ? Requeue.outcome(why) : Outcome.lost(why), jitter);
       // Give each lost attempt a different retry jitter. Adding the golden ratio modulo 1 spreads
       // the values evenly from a single random number.
       jitter = (jitter + 0.618033988749895) % 1;
     }
     step.emit(new QueueEvent.WorkerLost(id));
     return step.accepted();
-  }
-
-  private static boolean mayHandOver(Run run, int task) {
-    return Engines.isInPod(run.taskSpec(task))
-        && !run.liveAttempt(task).stop().requested()
-        && run.taskSpec(task).hasRoomAfter(run.task(task).attempts().size());
   }
 
   static Decision waiting(Step<? extends AttemptView> step, AttemptKey key, String why) {

@@ -2,10 +2,7 @@ package dev.signalbox.core.attempt;
 
 import dev.signalbox.core.access.ValueView;
 import dev.signalbox.core.dataset.DatasetView;
-import dev.signalbox.core.queue.PlacementRules;
 import dev.signalbox.core.taskstate.TaskStateView;
 
 /** The part of the state that this package reads. */
-public interface AttemptView extends DatasetView, TaskStateView, ValueView {
-  PlacementRules placementRules();
-}
+public interface AttemptView extends DatasetView, TaskStateView, ValueView {}

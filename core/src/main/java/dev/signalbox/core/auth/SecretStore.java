@@ -23,6 +23,7 @@ public record SecretStore(
   public static final String NAMESPACE = "{namespace}";
   private static final int VAULT = 1;
   private static final int AWS = 2;
+  private static final int AWS_WITH_STS = 3;
 
   /** The kind of store, with the settings that only it has. */
   public sealed interface Product {}
@@ -33,10 +34,17 @@ public record SecretStore(
    * @param authMount the path of the JWT auth method
    * @param namespace Vault's own; empty for its root
    */
-  public record Vault(String authMount, String namespace) implements Product {}
+  public record Vault(String authMount, String namespace) implements Product {
+    /** The error for a dynamic role of the database engine at this mount, such as "database/". */
+    public static String leased(String mount) {
+      return "leased credentials are not supported, because their lease would end with the login; use a static role: "
+          + mount
+          + "static-creds/ROLE";
+    }
+  }
 
-  /** AWS Secrets Manager. */
-  public record Aws(String region) implements Product {}
+  /** AWS Secrets Manager. {@code stsAddress} is empty if STS has the store's address. */
+  public record Aws(String region, String stsAddress) implements Product {}
 
   public String roleOf(String namespace) {
     return role.replace(NAMESPACE, namespace);
@@ -57,7 +65,12 @@ public record SecretStore(
     out.uses(Feature.SECRET_STORES).string(name);
     switch (product) {
       case Vault vault -> out.u8(VAULT).string(vault.authMount()).string(vault.namespace());
-      case Aws aws -> out.u8(AWS).string(aws.region());
+      case Aws aws when aws.stsAddress().isEmpty() -> out.u8(AWS).string(aws.region());
+      case Aws aws ->
+          out.uses(Feature.STORE_OPTIONS)
+              .u8(AWS_WITH_STS)
+              .string(aws.region())
+              .string(aws.stsAddress());
     }
     out.string(address).string(role).string(audience).string(caCertificates);
   }
@@ -70,7 +83,8 @@ public record SecretStore(
   private static Product product(ByteReader in) {
     return switch (in.u8()) {
       case VAULT -> new Vault(in.string(), in.string());
-      case AWS -> new Aws(in.string());
+      case AWS -> new Aws(in.string(), "");
+      case AWS_WITH_STS -> new Aws(in.string(), in.string());
       default -> throw new ByteReader.MalformedException("an unknown kind of secret store");
     };
   }

@@ -61,4 +61,9 @@ public class LimitRules {
   public boolean enforcesQuotas() {
     return true;
   }
+
+  /** Whether live runs may go beyond a share that the growth of other namespaces has reduced. */
+  public boolean protectsAdmittedWork() {
+    return true;
+  }
 }

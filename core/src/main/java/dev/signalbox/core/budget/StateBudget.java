@@ -40,6 +40,8 @@ public final class StateBudget {
 
     /** The size of the cluster's own records, such as alerts. */
     long overheadBytes();
+
+    LimitRules rules();
   }
 
   /**
@@ -169,10 +171,35 @@ public final class StateBudget {
     if (limitBytes == 0 || afterBytes * 100 <= limitBytes * purpose.percent) {
       return true;
     }
+    if (purpose != Purpose.PROGRESS) {
+      return false;
+    }
     // A few percent of a small limit would not hold one task's outputs.
-    return purpose == Purpose.PROGRESS
-        && afterBytes <= limitBytes + PROGRESS_BYTES_MIN
-        && (clusterLimitBytes() == 0 || afterBytes <= shareBytes(namespace));
+    return (afterBytes <= limitBytes + PROGRESS_BYTES_MIN
+            && (clusterLimitBytes() == 0 || afterBytes <= shareBytes(namespace)))
+        || fitsAlone(namespace, addedBytes);
+  }
+
+  /**
+   * Whether progress would fit if the other namespaces had stored nothing, and the cluster has room
+   * for it. Their growth shrinks a namespace's share, which must not fail its admitted work.
+   */
+  private boolean fitsAlone(String namespace, long addedBytes) {
+    if (clusterLimitBytes() == 0 || !limits.orElseThrow().rules().protectsAdmittedWork()) {
+      return false;
+    }
+    long policyBytes = limits.orElseThrow().policyBytes(namespace);
+    long aloneBytes = clusterLimitBytes() / 5 * 4;
+    long ownMax =
+        (policyBytes == 0 ? aloneBytes : Math.min(policyBytes, aloneBytes))
+            * Purpose.PROGRESS.percent
+            / 100;
+    // The largest user stops first, which leaves room for the runs of the others.
+    int percent =
+        2 * bytes(namespace) > clusterBytes() ? Purpose.REQUEST.percent : Purpose.GROWTH.percent;
+    return bytes(namespace) + addedBytes
+            <= Math.max(ownMax, Math.min(policyBytes + PROGRESS_BYTES_MIN, aloneBytes))
+        && (clusterBytes() + addedBytes) * 100 <= clusterLimitBytes() * percent;
   }
 
   /** The error message with its code, unless the addition {@link #fits}. */
@@ -193,11 +220,10 @@ public final class StateBudget {
     long liveBytes = bytes(FullName.namespace(job), StateKind.RUNS);
     boolean temporary = fits(job, addedBytes - liveBytes, Purpose.REQUEST);
     return rejection(job, addedBytes, Purpose.REQUEST)
-        .map(
-            why ->
-                temporary
-                    ? ErrorCode.LIVE_RUN_LIMIT.message(ErrorCode.STATE_BUDGET_FULL.textOf(why))
-                    : why);
+        .map(why ->
+            temporary
+                ? ErrorCode.LIVE_RUN_LIMIT.message(ErrorCode.STATE_BUDGET_FULL.textOf(why))
+                : why);
   }
 
   /** Describes an exhausted budget, as a phrase to follow "waits for" or "there is no". */

@@ -58,6 +58,7 @@ public record LevelRules(
           new OldLimits.Level2(),
           new OldLimits.Level3(),
           new OldLimits.Level4(),
+          new OldLimits.Level5(),
           new LimitRules());
   private static final List<StoredTexts> TEXTS =
       List.of(new OldTexts(), new OldTexts(), new StoredTexts());

@@ -11,7 +11,14 @@ import java.util.function.Predicate;
 final class OldLimits {
   private OldLimits() {}
 
-  static class Level4 extends LimitRules {
+  static class Level5 extends LimitRules {
+    @Override
+    public boolean protectsAdmittedWork() {
+      return false;
+    }
+  }
+
+  static class Level4 extends Level5 {
     private static final long MIB = 1 << 20;
 
     /** Exempts no namespace from a cluster-wide limit, however little it uses. */

@@ -82,6 +82,7 @@ public enum ErrorCode {
   CLI_TIMEOUT("SB-CLI-504", Status.NONE, Retry.YES, "the server did not answer in time", "try again"),
   CLI_OUTCOME_UNKNOWN("SB-CLI-505", Status.NONE, Retry.CHECK_FIRST, "outcome unknown: the response to a submission or another change was lost, so it may have taken effect", "check the current state; or submit again with the request id in the message"),
   CLI_BUFFER_FULL("SB-CLI-507", Status.NONE, Retry.NO, "the rows of an attempt that may be retried cannot be buffered in the temporary directory", "free space there, or choose another directory with SIGNALBOX_CLI_OPTS=-Djava.io.tmpdir=DIR"),
+  CLUSTER_FILE_INVALID("SB-CLUSTER-400", Status.INVALID, Retry.NO, "a [cluster file](../operations/cluster-file.md) is invalid, or applying it would lock out the last administrator; nothing has changed", "correct the file as the message says"),
   CLUSTER_NOT_MEMBER("SB-CLUSTER-403", Status.FORBIDDEN, Retry.NO, "an internal cluster call came from a non-member", "use the public API; to add a server, start it with `--join`"),
   CLUSTER_SERVER_NOT_FOUND("SB-CLUSTER-404", Status.NOT_FOUND, Retry.NO, "there is no server or worker with that id", "`signalbox cluster status` and `signalbox workers` list them"),
   CLUSTER_CONFLICT("SB-CLUSTER-409", Status.CONFLICT, Retry.NO, "the server to remove is still responding, or the chosen server cannot become the leader", "follow the instructions in the message"),
@@ -141,6 +142,8 @@ public enum ErrorCode {
   PYTHON_CALL_INVALID("SB-EXEC-041", Status.NONE, Retry.NO, "a Python task's function is missing, does not accept its arguments, or returned something other than a dictionary", "correct `python`, `params` or the function"),
   DBT_FAILED("SB-EXEC-042", Status.NONE, Retry.NO, "a [dbt task](../guides/dbt.md) could not start, selected nothing, or has failed nodes", "correct what the message names, then use `retry --failed --latest`"),
   EXEC_EXTENSION_FAILED("SB-EXEC-043", Status.NONE, Retry.CHECK_FIRST, "a task of an [extension's type](job-file.md#types-of-extensions), such as `http`, has failed", "the message says why, and the task's log may have details"),
+  EXEC_REQUEUED("SB-EXEC-307", Status.NONE, Retry.NO, "an attempt has only waited, and its task continues with a new one: its worker is leaving, or its secret store is available again", "no action is needed; no retry is used"),
+  EXEC_DRAIN_DEADLINE("SB-EXEC-408", Status.NONE, Retry.YES, "an attempt was stopped at the deadline of its worker's [drain](../operations/workers.md#draining)", "give the task `retries`, or the drain a later deadline"),
   EXEC_INTERNAL("SB-EXEC-500", Status.NONE, Retry.YES, "an internal error ended a container or wait-for attempt", "report the error with the log of the worker; the retry policy of the task applies"),
   ENGINE_NOT_FOUND("SB-EXECUTOR-404", Status.NONE, Retry.NO, "a worker received a kind of task that it cannot run", "run the task on a worker that has the required engine"),
   FAKE_SCRIPT_INVALID("SB-FAKE-400", Status.NONE, Retry.NO, "a line in a fake task's script is invalid", "correct the line that the message names"),
@@ -331,7 +334,8 @@ public enum ErrorCode {
   WEBHOOK_INVALID("SB-WEBHOOK-400", Status.INVALID, Retry.NO, "a [webhook](../guides/webhooks.md) cannot use an authentic delivery, or its secret is too short", "correct the sender or the job as the message says"),
   WEBHOOK_UNAUTHENTICATED("SB-WEBHOOK-401", Status.UNAUTHENTICATED, Retry.NO, "a delivery's signature or token is wrong, or the job, its webhook or its secret does not exist", "check the URL, and give the sender the value of the webhook's secret"),
   WORKER_NO_SERVER("SB-WORKER-400", Status.NONE, Retry.NO, "a worker was started without a server address", "add `--join HOST:PORT`"),
-  WORKER_WRONG_DATA_DIR("SB-WORKER-409", Status.NONE, Retry.NO, "a worker was started on a server's data directory, or a server on a worker's", "choose another `--data-dir`");
+  WORKER_WRONG_DATA_DIR("SB-WORKER-409", Status.NONE, Retry.NO, "a worker was started on a server's data directory, or a server on a worker's", "choose another `--data-dir`"),
+  WORKER_DUPLICATE("SB-WORKER-410", Status.NONE, Retry.NO, "another running worker has the same id, because its data directory was copied", "give each worker an empty `--data-dir`, and keep that directory out of machine images");
 
   // spotless:on
 

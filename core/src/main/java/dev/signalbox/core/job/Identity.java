@@ -60,6 +60,12 @@ public record Identity(
     return "//iam.googleapis.com/" + googleProvider;
   }
 
+  /** Names an attempt in AWS's audit log, which allows 64 characters of a limited set. */
+  public static String sessionName(String run, String task) {
+    String name = ("signalbox-" + run + "-" + task).replaceAll("[^\\w+=,.@-]", "-");
+    return name.substring(0, Math.min(name.length(), 64));
+  }
+
   public static boolean isAudience(String text) {
     return text.matches("[!-~&&[^,*$\"\\\\]]{1,256}");
   }

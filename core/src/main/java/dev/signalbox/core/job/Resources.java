@@ -25,6 +25,9 @@ public record Resources(SortedMap<String, Long> amounts) implements Comparable<R
   public static final String MEMORY = "memory";
   public static final String GPU = "gpu";
 
+  /** Kubernetes' name for a pod's local disk space, in bytes. */
+  public static final String STORAGE = "ephemeral-storage";
+
   /** Limits an attempt's processes and threads. It is not taken from a worker's capacity. */
   public static final String PROCESSES = "processes";
 
@@ -74,6 +77,8 @@ public record Resources(SortedMap<String, Long> amounts) implements Comparable<R
     long amount =
         switch (name) {
           case MEMORY -> ByteSizes.parse(text).orElse(-1);
+          case STORAGE ->
+              text.matches("[0-9]{1,14}") ? Long.parseLong(text) : ByteSizes.parse(text).orElse(-1);
           case CPUS ->
               text.matches("[0-9]{1,12}m")
                   ? Long.parseLong(text.replace("m", ""))
@@ -125,6 +130,7 @@ public record Resources(SortedMap<String, Long> amounts) implements Comparable<R
     boolean valid =
         switch (name) {
           case MEMORY -> amount >= MEMORY_BYTES_MIN && amount <= MEMORY_BYTES_MAX;
+          case STORAGE -> amount > 0 && amount <= MEMORY_BYTES_MAX;
           case CPUS -> amount >= CPU_MILLIS_MIN && amount <= COUNT_MAX * 1_000;
           default -> amount > 0 && amount <= COUNT_MAX;
         };
@@ -135,6 +141,7 @@ public record Resources(SortedMap<String, Long> amounts) implements Comparable<R
     return "; it must be "
         + switch (name) {
           case MEMORY -> "a size from 6MiB to 64TiB, such as 512MiB or 4GiB";
+          case STORAGE -> "a size of up to 64TiB, such as 10GiB";
           case CPUS -> "a number from 0.01 to " + COUNT_MAX + ", such as 0.5 or 2";
           default -> "a whole number up to " + COUNT_MAX;
         };
@@ -178,6 +185,7 @@ public record Resources(SortedMap<String, Long> amounts) implements Comparable<R
   public String exact(String name) {
     return switch (name) {
       case MEMORY -> ByteSizes.exact(get(name));
+      case STORAGE -> isStorageSize() ? ByteSizes.exact(get(name)) : Long.toString(get(name));
       case CPUS -> BigDecimal.valueOf(get(name), 3).stripTrailingZeros().toPlainString();
       default -> Long.toString(get(name));
     };
@@ -209,7 +217,15 @@ public record Resources(SortedMap<String, Long> amounts) implements Comparable<R
     return order;
   }
 
+  /** Below feature level 6, the amount of storage was a count like any other. */
+  private boolean isStorageSize() {
+    return get(STORAGE) > COUNT_MAX;
+  }
+
   public void write(ByteWriter out) {
+    if (isStorageSize()) {
+      out.uses(Feature.STORAGE_REQUESTS);
+    }
     out.uses(Feature.RESOURCES).varint(amounts.size());
     amounts.forEach((name, amount) -> out.string(name).zigzag(amount));
   }

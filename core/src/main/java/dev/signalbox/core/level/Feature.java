@@ -152,7 +152,13 @@ public enum Feature {
   LOOKUPS(FeatureLevel.L6, "lookups by running tasks"),
   RECOVERABLE_TASKS(FeatureLevel.L6, "recoverable tasks"),
   CONTINUED_SCHEDULES(FeatureLevel.L6, "continuing a schedule after a given time"),
-  PREVIOUS_WINDOWS(FeatureLevel.L6, "waits for the previous window");
+  PREVIOUS_WINDOWS(FeatureLevel.L6, "waits for the previous window"),
+  REQUEUED_ATTEMPTS(FeatureLevel.L6, "attempts that wait for a secret store without a slot"),
+  STORE_OPTIONS(FeatureLevel.L6, "a store's STS address, and spaces in the paths of secrets"),
+  STORAGE_REQUESTS(FeatureLevel.L6, "sizes for the resource ephemeral-storage"),
+  CLUSTER_FILES(FeatureLevel.L6, "applying a cluster file"),
+  TRACE_CONTEXT(FeatureLevel.L6, "the trace context of a run"),
+  ELASTIC_WORKERS(FeatureLevel.L6, "drain deadlines, and workers that deregister");
 
   private final FeatureLevel since;
   private final String description;

@@ -72,6 +72,10 @@ final class Demand {
     return true;
   }
 
+  boolean hasRoomIn(Pools pools) {
+    return claims().stream().allMatch(pools::hasRoom);
+  }
+
   boolean isEmpty() {
     return byQueue.isEmpty();
   }

@@ -46,10 +46,11 @@ public final class Placement {
 
   private Placement() {}
 
-  public static Optional<Choice> next(ReadyQueues readyQueues, EligibleWorkers workers) {
+  public static Optional<Choice> next(
+      ReadyQueues readyQueues, EligibleWorkers workers, ReservationRules rules) {
     Namespaces namespaces = readyQueues.namespaces();
     Candidate first = null;
-    for (Candidate each : candidates(readyQueues, workers)) {
+    for (Candidate each : candidates(readyQueues, workers, rules)) {
       Candidate atSlots =
           new Candidate(
               each.queueKey(),
@@ -63,9 +64,9 @@ public final class Placement {
 
   /** The best queued run of each queue, and each namespace's best task of its started runs. */
   private static Collection<Candidate> candidates(
-      ReadyQueues readyQueues, EligibleWorkers workers) {
+      ReadyQueues readyQueues, EligibleWorkers workers, ReservationRules rules) {
     TreeMap<Demand.QueueKey, Candidate> next = new TreeMap<>();
-    for (Candidate one : withinPools(readyQueues, heads(readyQueues, workers))) {
+    for (Candidate one : withinPools(readyQueues, heads(readyQueues, workers, rules))) {
       Demand.QueueKey want =
           one.queueKey().begun() ? one.queueKey() : new Demand.QueueKey(one.queueKey().queue(), "");
       next.merge(want, one, (before, now) -> now.before(before) ? now : before);
@@ -74,7 +75,8 @@ public final class Placement {
   }
 
   /** The head of each ready queue that could start now, ignoring competition for pools. */
-  private static List<Candidate> heads(ReadyQueues readyQueues, EligibleWorkers workers) {
+  private static List<Candidate> heads(
+      ReadyQueues readyQueues, EligibleWorkers workers, ReservationRules rules) {
     List<Candidate> heads = new ArrayList<>(2);
     Reservations reservations = null;
     for (Demand demand : readyQueues.demands()) {
@@ -85,7 +87,8 @@ public final class Placement {
       if (worker == null) {
         continue;
       }
-      Reservations reserved = reservations == null ? new Reservations(readyQueues) : reservations;
+      Reservations reserved =
+          reservations == null ? new Reservations(readyQueues, rules) : reservations;
       reservations = reserved;
       for (var waiting : demand.byQueue().entrySet()) {
         Demand.QueueKey queueKey = waiting.getKey();
@@ -97,7 +100,7 @@ public final class Placement {
             hasRoom && reserved.holderOfLimit(head).isEmpty()
                 ? forNamespace(readyQueues, workers, head, worker, unreserved)
                 : null;
-        if (own != null) {
+        if (own != null && (demand.hasRoomIn(readyQueues.pools()) || !rules.hasLapsed(head))) {
           heads.add(
               new Candidate(
                   queueKey,

@@ -1,11 +1,48 @@
 package dev.signalbox.core.queue;
 
+import dev.signalbox.core.auth.Quota;
+import dev.signalbox.core.job.Resources;
+import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.run.Run;
 import java.util.Optional;
 
-/** Decides which tasks the state machine assigns by itself, and which it leaves to the leader. */
+/** The rules of placement that differ between feature levels. */
 public class PlacementRules {
   /** Whether the leader runs {@link Placement}, and writes the result to the Raft log. */
   public boolean isPlannedByLeader() {
+    return true;
+  }
+
+  public ReservationRules reservations(QueueView state, long nowMs) {
+    return new ReservationRules(state, nowMs);
+  }
+
+  /**
+   * The namespace's default resources for the task. The default for memory is raised to the task's
+   * own {@code limits.memory}, as far as the quota allows.
+   */
+  public Resources defaults(Quota quota, TaskSpec task) {
+    long defaultBytes = quota.defaultResources().get(Resources.MEMORY);
+    long maxBytes = quota.resourcesMax().get(Resources.MEMORY);
+    long ownBytes =
+        Math.min(task.limits().memoryBytes(), maxBytes == 0 ? Long.MAX_VALUE : maxBytes);
+    return defaultBytes > 0 && ownBytes > defaultBytes
+        ? quota.defaultResources().with(Resources.MEMORY, ownBytes)
+        : quota.defaultResources();
+  }
+
+  /** What a waiting task needs. A skipped task that stands for its queued run needs only a slot. */
+  public Requirements requirements(Run run, int task) {
+    return run.task(task).state().terminal() ? Requirements.ANY_WORKER : Requirements.of(run, task);
+  }
+
+  /** Whether a drain moves the worker's waits, such as approvals, to other workers. */
+  public boolean movesWaits() {
+    return true;
+  }
+
+  /** Whether {@link UnmetRequests} and {@link AwaitedRuns} unblock runs that could never go on. */
+  public boolean unblocksRuns() {
     return true;
   }
 

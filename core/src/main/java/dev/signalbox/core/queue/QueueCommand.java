@@ -86,13 +86,39 @@ public sealed interface QueueCommand extends Command {
     }
   }
 
-  /** Stops or resumes giving new tasks to a worker. */
-  record DrainWorker(WorkerId worker, boolean drained) implements QueueCommand {
+  /**
+   * Stops or resumes giving new tasks to a worker.
+   *
+   * @param deadlineMs after this long, the worker's remaining attempts are stopped; 0 for never
+   */
+  record DrainWorker(WorkerId worker, boolean drained, long deadlineMs) implements QueueCommand {
     private static final int TAG = 34;
+    private static final int WITH_DEADLINE = 61;
+
+    public DrainWorker(WorkerId worker, boolean drained) {
+      this(worker, drained, 0);
+    }
 
     @Override
     public void write(ByteWriter out) {
-      out.uses(Feature.WORKER_POLICY).u8(TAG).string(worker.value()).bool(drained);
+      if (deadlineMs > 0 && drained) {
+        out.uses(Feature.ELASTIC_WORKERS)
+            .u8(WITH_DEADLINE)
+            .string(worker.value())
+            .varint(deadlineMs);
+      } else {
+        out.uses(Feature.WORKER_POLICY).u8(TAG).string(worker.value()).bool(drained);
+      }
+    }
+  }
+
+  /** Removes a worker that is shutting down. Rejected while it has {@link Drains#isBusy work}. */
+  record DeregisterWorker(WorkerId worker) implements QueueCommand {
+    private static final int TAG = 62;
+
+    @Override
+    public void write(ByteWriter out) {
+      out.uses(Feature.ELASTIC_WORKERS).u8(TAG).string(worker.value());
     }
   }
 
@@ -203,6 +229,9 @@ public sealed interface QueueCommand extends Command {
           new ReportCapabilities(new WorkerId(in.string()), Capabilities.read(in));
       case ForgetServer.TAG -> new ForgetServer(new WorkerId(in.string()));
       case DrainWorker.TAG -> new DrainWorker(new WorkerId(in.string()), in.bool());
+      case DrainWorker.WITH_DEADLINE ->
+          new DrainWorker(new WorkerId(in.string()), true, in.varint());
+      case DeregisterWorker.TAG -> new DeregisterWorker(new WorkerId(in.string()));
       case SetLease.TAG -> new SetLease(in.varint());
       case ExpireOutput.TAG -> new ExpireOutput(StoredOutput.Expiry.read(in));
       case ConfigureQueue.TAG -> new ConfigureQueue(in.string(), in.count(Integer.MAX_VALUE));

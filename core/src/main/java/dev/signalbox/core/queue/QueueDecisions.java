@@ -33,7 +33,8 @@ public final class QueueDecisions {
       case QueueCommand.RegisterWorker c -> register(step, c);
       case QueueCommand.ReportCapabilities c -> capabilities(step, c);
       case QueueCommand.ForgetServer c -> forget(step, c.server());
-      case QueueCommand.DrainWorker c -> drain(step, c);
+      case QueueCommand.DrainWorker c -> Drains.drain(step, c);
+      case QueueCommand.DeregisterWorker c -> Drains.deregister(step, c.worker());
       case QueueCommand.SetLease c -> setLease(step, c.leaseMs());
       case QueueCommand.ExpireOutput c -> expireOutput(step, c.expiry());
       case QueueCommand.ConfigureQueue c -> configure(step, c.name(), c.concurrency());
@@ -132,10 +133,9 @@ public final class QueueDecisions {
 
   private static boolean needsPool(Run run, String pool) {
     return IntStream.range(0, run.tasks().size())
-        .anyMatch(
-            task ->
-                !run.task(task).state().terminal()
-                    && run.taskSpec(task).get(TaskOption.POOL).name().equals(pool));
+        .anyMatch(task ->
+            !run.task(task).state().terminal()
+                && run.taskSpec(task).get(TaskOption.POOL).name().equals(pool));
   }
 
   static Decision expireOutput(Step<? extends QueueView> step, StoredOutput.Expiry expiry) {
@@ -170,16 +170,11 @@ public final class QueueDecisions {
     return step.accepted();
   }
 
-  static Decision drain(Step<? extends QueueView> step, QueueCommand.DrainWorker drain) {
-    return change(
-        step, step.state().readyQueues().policy().withDrained(drain.worker(), drain.drained()));
-  }
-
   static Decision setLease(Step<? extends QueueView> step, long leaseMs) {
     return change(step, step.state().readyQueues().policy().withLeaseMs(leaseMs));
   }
 
-  private static Decision change(Step<? extends QueueView> step, WorkerPolicy policy) {
+  static Decision change(Step<? extends QueueView> step, WorkerPolicy policy) {
     if (!policy.equals(step.state().readyQueues().policy())) {
       step.emit(new QueueEvent.PolicyChanged(policy));
     }

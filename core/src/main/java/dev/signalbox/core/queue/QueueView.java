@@ -12,6 +12,8 @@ import java.util.Optional;
 public interface QueueView extends RegistryView {
   ReadyQueues readyQueues();
 
+  PlacementRules placementRules();
+
   default Collection<RunQueue> queues() {
     return readyQueues().queues();
   }

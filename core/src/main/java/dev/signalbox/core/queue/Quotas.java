@@ -85,11 +85,10 @@ public final class Quotas {
   public Optional<String> lacksForReplacement(String job) {
     String namespace = FullName.namespace(job);
     return storage(usage(namespace))
-        .or(
-            () ->
-                budget.fits(job, 1, StateBudget.Purpose.RUN)
-                    ? Optional.empty()
-                    : Optional.of(budget.room(namespace)));
+        .or(() ->
+            budget.fits(job, 1, StateBudget.Purpose.RUN)
+                ? Optional.empty()
+                : Optional.of(budget.room(namespace)));
   }
 
   /** Describes the exhausted quota that blocks the task. Waits have no quota. */
@@ -114,6 +113,21 @@ public final class Quotas {
     return max == 0
         ? Long.MAX_VALUE
         : max - resources.getOrDefault(namespace, Resources.NONE).get(resource);
+  }
+
+  /** How many such tasks the quotas would let start now. */
+  long room(String namespace, Requirements asked) {
+    long room = lacksSlot(namespace, asked).isPresent() ? 0 : Long.MAX_VALUE;
+    for (String payer : asked.slot() ? payers(namespace, asked) : List.<String>of()) {
+      Usage now = usage(payer);
+      if (now.quota().tasksMax() > 0) {
+        room = Math.min(room, now.quota().tasksMax() - now.tasks());
+      }
+      for (var amount : asked.resources().amounts().entrySet()) {
+        room = Math.min(room, free(payer, amount.getKey()) / amount.getValue());
+      }
+    }
+    return room;
   }
 
   Optional<String> lacksResources(String namespace, Requirements asked) {

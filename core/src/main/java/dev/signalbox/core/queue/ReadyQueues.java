@@ -26,6 +26,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * The index of queues, workers, and the runs and tasks that wait for them. Except for the settings
@@ -54,14 +55,21 @@ public final class ReadyQueues {
   private DefaultEngines engines = DefaultEngines.NONE;
   private volatile WorkerPolicy policy = WorkerPolicy.NONE;
   private final Namespaces namespaces = new Namespaces();
+  private final AwaitedRuns awaited = new AwaitedRuns();
   private final Pools pools;
   private final Quotas quotas;
   private final ServerHeaps heaps = new ServerHeaps();
 
   private final Function<Submission, RunLimits> limits;
+  private final Supplier<PlacementRules> rules;
 
-  /** A run's {@code limits} must not change between {@code enlist} and {@code delist}. */
-  public ReadyQueues(Function<Submission, RunLimits> limits, StateBudget budget) {
+  /**
+   * A run's {@code limits} and the {@code rules} must not change between {@code enlist} and {@code
+   * delist}.
+   */
+  public ReadyQueues(
+      Function<Submission, RunLimits> limits, Supplier<PlacementRules> rules, StateBudget budget) {
+    this.rules = rules;
     pools = new Pools(budget);
     quotas = new Quotas(budget);
     this.limits = limits;
@@ -145,6 +153,15 @@ public final class ReadyQueues {
     policy = other;
   }
 
+  AwaitedRuns awaited() {
+    return awaited;
+  }
+
+  /** All waiting tasks, including those whose labels no worker has. */
+  Collection<Demand> allDemands() {
+    return demands.values();
+  }
+
   WorkerRanking ranking() {
     return ranking;
   }
@@ -179,7 +196,7 @@ public final class ReadyQueues {
 
   /** Whether the task is waiting, and can start on the worker without exceeding any limit. */
   public boolean mayStart(Run run, int task, WorkerSlots worker) {
-    Demand demand = demands.get(Requirements.of(run, task));
+    Demand demand = demands.get(rules.get().requirements(run, task));
     var key =
         new Demand.QueueKey(
             run.state() == RunState.QUEUED ? run.spec().queue() : "", Quotas.namespaceOf(run));
@@ -192,7 +209,7 @@ public final class ReadyQueues {
   /** Whether the run queue, the pools and the quotas have room for one of these tasks. */
   boolean isWithinLimits(Demand demand, Demand.QueueKey key) {
     return (key.begun() || hasRoom(key.queue()))
-        && demand.claims().stream().allMatch(pools::hasRoom)
+        && demand.hasRoomIn(pools)
         && quotas.lacksForTask(key.namespace(), demand.asked()).isEmpty();
   }
 
@@ -280,6 +297,7 @@ public final class ReadyQueues {
     boolean waits = run.state() == RunState.QUEUED;
     if (waits) {
       queue.waiting(1);
+      awaited.count(run, 1);
     } else {
       queue.running(1);
       for (int task = 0; task < run.tasks().size(); task++) {
@@ -290,9 +308,9 @@ public final class ReadyQueues {
     String name = groupOf(run.submission());
     if (!name.isEmpty()) {
       RunGroup group = groups.computeIfAbsent(name, any -> new RunGroup());
-      change(group, () -> group.add(run, limits.apply(run.submission()).atMost()));
+      change(group, () -> group.add(run, limits.apply(run.submission()).atMost(), rules.get()));
     } else if (waits) {
-      offer(Waiting.of(run));
+      offer(Waiting.of(run, rules.get()));
     }
   }
 
@@ -301,6 +319,7 @@ public final class ReadyQueues {
     boolean waits = run.state() == RunState.QUEUED;
     if (waits) {
       queue.waiting(-1);
+      awaited.count(run, -1);
     } else {
       queue.running(-1);
       for (int task = 0; task < run.tasks().size(); task++) {
@@ -311,12 +330,12 @@ public final class ReadyQueues {
     String name = groupOf(run.submission());
     RunGroup group = groups.get(name);
     if (group != null) {
-      change(group, () -> group.remove(run));
+      change(group, () -> group.remove(run, rules.get()));
       if (group.isEmpty()) {
         groups.remove(name);
       }
     } else if (waits) {
-      withdraw(Waiting.of(run));
+      withdraw(Waiting.of(run, rules.get()));
     }
   }
 
@@ -334,12 +353,11 @@ public final class ReadyQueues {
 
   private void withdraw(Waiting run) {
     run.beginnings()
-        .forEach(
-            (asked, place) -> {
-              Demand demand = demand(asked);
-              demand.remove(run.queueKey(), place);
-              dropIfEmpty(asked, demand);
-            });
+        .forEach((asked, place) -> {
+          Demand demand = demand(asked);
+          demand.remove(run.queueKey(), place);
+          dropIfEmpty(asked, demand);
+        });
   }
 
   /** The live runs that share a concurrency limit with this submission, if there are any. */

@@ -5,6 +5,7 @@ import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.Resources;
 import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.run.Requeue;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.TaskDatasets;
 import dev.signalbox.core.run.TaskResources;
@@ -45,6 +46,9 @@ public record Requirements(
   /** The task's requirements, including its run's concurrency limits, namespace and resources. */
   public static Requirements of(Run run, int task) {
     Requirements plain = of(run.taskSpec(task));
+    if (run.task(task).live().filter(Requeue::waitsForStore).isPresent()) {
+      plain = new Requirements(plain.labels, false, List.of(), plain.engine, "", Resources.NONE);
+    }
     List<Claim> claims = plain.slot ? Claim.of(run, task) : List.of();
     String namespace = FullName.namespace(TaskDatasets.job(run, task));
     String nested = namespace.equals(Quotas.namespaceOf(run)) ? "" : namespace;

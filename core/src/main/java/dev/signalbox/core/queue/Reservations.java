@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A waiting task reserves resources in its quota and on one fixed worker, so other workers stay
  * in use. It also reserves the last free slot of its queue, pool and task quota, because it would
- * lose its reservation if those filled up.
+ * lose its reservation if those filled up. A task that waits for its pool reserves only its place
+ * in that pool. {@link ReservationRules} decide when a reservation lapses.
  */
 final class Reservations {
   /** The maximum number of reservations per namespace. Later tasks reserve once these start. */
@@ -42,8 +43,10 @@ final class Reservations {
    *
    * @param fitting the workers that have its resources free
    * @param target the worker that it reserves; null while its quota or pool has no room
+   * @param onlyInPool whether it reserves nothing but its place in its pool
    */
-  private record Waiter(Head head, List<WorkerSlots> fitting, @Nullable WorkerSlots target) {
+  private record Waiter(
+      Head head, List<WorkerSlots> fitting, @Nullable WorkerSlots target, boolean onlyInPool) {
     /**
      * Whether this task lacks resources that running attempts will release, as opposed to yielding
      * to another task's reservation. Later tasks can then wait behind it without deadlock.
@@ -54,9 +57,11 @@ final class Reservations {
   }
 
   private final ReadyQueues readyQueues;
+  private final ReservationRules rules;
   private final List<Waiter> waiters = new ArrayList<>(0);
 
-  Reservations(ReadyQueues readyQueues) {
+  Reservations(ReadyQueues readyQueues, ReservationRules rules) {
+    this.rules = rules;
     this.readyQueues = readyQueues;
     List<Head> heads = new ArrayList<>(0);
     for (Demand demand : readyQueues.demands()) {
@@ -88,18 +93,19 @@ final class Reservations {
       return false;
     }
     List<WorkerSlots> capable = Shortages.capable(readyQueues, head.namespace(), head.demand());
-    if (capable.isEmpty()) {
+    if (capable.isEmpty() || rules.hasLapsed(head)) {
       return false;
     }
-    boolean hasRoom =
-        quotas.lacksResources(head.namespace(), asked).isEmpty()
-            && asked.claims().stream().allMatch(readyQueues.pools()::hasRoom);
-    int spread = (int) ((head.position().run() + head.position().task()) % capable.size());
+    boolean hasPool = asked.claims().stream().allMatch(readyQueues.pools()::hasRoom);
+    boolean hasRoom = hasPool && quotas.lacksResources(head.namespace(), asked).isEmpty();
+    List<WorkerSlots> targets = rules.reservable(head, capable);
+    int spread = (int) ((head.position().run() + head.position().task()) % targets.size());
     return waiters.add(
         new Waiter(
             head,
             capable.stream().filter(worker -> worker.fits(asked.onWorker())).toList(),
-            hasRoom ? capable.get(spread) : null));
+            hasRoom ? targets.get(spread) : null,
+            !hasPool && !rules.reservesWithoutPool()));
   }
 
   /** The earlier task whose reservation on the worker blocks {@code next}, if any. */
@@ -124,26 +130,30 @@ final class Reservations {
   /** The earlier task whose reservation in a quota, queue or pool blocks {@code next}, if any. */
   Optional<Head> holderOfLimit(Head next) {
     for (Waiter waiter : waiters) {
-      Head first = waiter.head();
-      boolean holds =
-          waiter.waitsForAttempts()
-              ? takesQuotaOf(first, next) || takesLastPlaceOf(first, next)
-              : takesQuotaOf(first, next)
-                  && waiter.fitting().stream().anyMatch(each -> holderOf(each, first).isEmpty());
-      if (holds) {
-        return Optional.of(first);
+      if (holdsLimit(waiter, next)) {
+        return Optional.of(waiter.head());
       }
     }
     return Optional.empty();
   }
 
+  private boolean holdsLimit(Waiter waiter, Head next) {
+    Head first = waiter.head();
+    if (waiter.onlyInPool()) {
+      return first.isBefore(next) && takesLastClaimOf(first, next, true);
+    }
+    return waiter.waitsForAttempts()
+        ? takesQuotaOf(first, next) || takesLastPlaceOf(first, next)
+        : takesQuotaOf(first, next)
+            && waiter.fitting().stream().anyMatch(each -> holderOf(each, first).isEmpty());
+  }
+
   private boolean takesQuotaOf(Head first, Head next) {
     Resources own = first.asked().resources();
     return sharedPayers(first, next).stream()
-        .anyMatch(
-            payer ->
-                !bothFit(
-                    own, next.asked().resources(), name -> readyQueues.quotas().free(payer, name)));
+        .anyMatch(payer ->
+            !bothFit(
+                own, next.asked().resources(), name -> readyQueues.quotas().free(payer, name)));
   }
 
   private static List<String> sharedPayers(Head first, Head next) {
@@ -155,7 +165,7 @@ final class Reservations {
 
   private boolean takesLastPlaceOf(Head first, Head next) {
     return takesLastRunOf(first, next)
-        || (first.isBefore(next) && takesLastClaimOf(first, next))
+        || (first.isBefore(next) && takesLastClaimOf(first, next, false))
         || sharedPayers(first, next).stream()
             .map(readyQueues.quotas()::usage)
             .anyMatch(now -> now.tasks() + 1 == now.quota().tasksMax());
@@ -173,11 +183,12 @@ final class Reservations {
     return own != other ? own < other : first.isBefore(next);
   }
 
-  private boolean takesLastClaimOf(Head first, Head next) {
+  private boolean takesLastClaimOf(Head first, Head next, boolean onlyPools) {
     Pools pools = readyQueues.pools();
     for (Claim own : first.asked().claims()) {
       for (Claim other : next.asked().claims()) {
         if (Claim.BY_LIMIT.compare(own, other) == 0
+            && (!onlyPools || own.kind() == Claim.Kind.POOL)
             && pools.used(own) + own.weight() + other.weight() > pools.slots(own)) {
           return true;
         }
@@ -189,8 +200,7 @@ final class Reservations {
   /** Whether both requests fit together, considering only the resources that both need. */
   private static boolean bothFit(Resources first, Resources next, ToLongFunction<String> free) {
     return next.amounts().keySet().stream()
-        .allMatch(
-            name ->
-                first.get(name) == 0 || first.get(name) + next.get(name) <= free.applyAsLong(name));
+        .allMatch(name ->
+            first.get(name) == 0 || first.get(name) + next.get(name) <= free.applyAsLong(name));
   }
 }

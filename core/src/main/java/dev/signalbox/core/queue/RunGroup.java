@@ -63,20 +63,20 @@ public final class RunGroup {
     return next;
   }
 
-  void add(Run run, int atMost) {
+  void add(Run run, int atMost, PlacementRules rules) {
     limits.put(run.id().value(), atMost);
     if (run.state() == RunState.QUEUED) {
-      Waiting one = Waiting.of(run);
+      Waiting one = Waiting.of(run, rules);
       waiting.computeIfAbsent(one.kind(), kind -> new TreeSet<>()).add(one);
     } else {
       running.add(run.id().value());
     }
   }
 
-  void remove(Run run) {
+  void remove(Run run, PlacementRules rules) {
     limits.remove(run.id().value());
     if (run.state() == RunState.QUEUED) {
-      Waiting one = Waiting.of(run);
+      Waiting one = Waiting.of(run, rules);
       TreeSet<Waiting> queue = waiting.get(one.kind());
       if (queue != null && queue.remove(one) && queue.isEmpty()) {
         waiting.remove(one.kind());

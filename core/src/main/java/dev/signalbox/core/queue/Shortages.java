@@ -1,6 +1,8 @@
 package dev.signalbox.core.queue;
 
 import dev.signalbox.core.job.Resources;
+import dev.signalbox.core.job.TaskOption;
+import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.run.TaskRef;
@@ -63,9 +65,28 @@ public record Shortages(ReadyQueues readyQueues) {
 
   /** Describes the worker that the task needs, if no worker with slots could take it. */
   public Optional<String> noWorker(Run run, int task) {
-    Requirements asked = Requirements.of(run, task);
+    return noWorker(Quotas.namespaceOf(run), Requirements.of(run, task));
+  }
+
+  /** Describes the request of a job's task that no current worker or quota can meet. */
+  public Optional<String> unmet(String namespace, TaskSpec task) {
+    Requirements plain = Requirements.of(task);
+    Resources resources = task.get(TaskOption.RESOURCES).with(Resources.PROCESSES, 0);
+    if (task.runsOn().isEmpty() && resources.isEmpty()) {
+      return Optional.empty();
+    }
+    var asked =
+        new Requirements(plain.labels(), plain.slot(), List.of(), plain.engine(), "", resources);
+    return readyQueues
+        .quotas()
+        .tooSmall(namespace, asked)
+        .map("cannot start: "::concat)
+        .or(() -> noWorker(namespace, asked).map("will wait for "::concat));
+  }
+
+  private Optional<String> noWorker(String ofRun, Requirements asked) {
     Demand demand = new Demand(asked);
-    String namespace = asked.namespace(Quotas.namespaceOf(run));
+    String namespace = asked.namespace(ofRun);
     // Maps each reason for rejecting a worker to one example worker.
     Map<String, WorkerId> obstacles = new TreeMap<>();
     List<WorkerSlots> tooSmall = new ArrayList<>();
@@ -145,13 +166,13 @@ public record Shortages(ReadyQueues readyQueues) {
   }
 
   /** The earlier task whose reservation delays this one. Needs the state's lock. */
-  public Optional<TaskRef> reservedFor(Run run, int task) {
+  public Optional<TaskRef> reservedFor(Run run, int task, ReservationRules rules) {
     Demand demand = new Demand(Requirements.of(run, task));
     String namespace = Quotas.namespaceOf(run);
     var queueKey =
         new Demand.QueueKey(run.state() == RunState.QUEUED ? run.spec().queue() : "", namespace);
     var head = new Reservations.Head(demand, queueKey, ReadyQueues.position(run, task));
-    var reservations = new Reservations(readyQueues);
+    var reservations = new Reservations(readyQueues, rules);
     List<Optional<Reservations.Head>> holders =
         capable(readyQueues, namespace, demand).stream()
             .filter(worker -> worker.fits(demand.asked().onWorker()))

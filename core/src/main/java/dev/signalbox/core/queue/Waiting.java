@@ -16,22 +16,22 @@ import java.util.TreeMap;
 record Waiting(
     QueuePosition place, Demand.QueueKey queueKey, Map<Requirements, QueuePosition> beginnings)
     implements Comparable<Waiting> {
-  static Waiting of(Run run) {
+  static Waiting of(Run run, PlacementRules rules) {
     return new Waiting(
         new QueuePosition(run.submission().priority(), run.id().value(), 0),
         new Demand.QueueKey(run.spec().queue(), FullName.namespace(run.spec().name())),
-        beginnings(run));
+        beginnings(run, rules));
   }
 
-  private static Map<Requirements, QueuePosition> beginnings(Run run) {
+  private static Map<Requirements, QueuePosition> beginnings(Run run, PlacementRules rules) {
     if (run.tasks().size() == 1) {
-      return Map.of(Requirements.of(run, 0), ReadyQueues.position(run, 0));
+      return Map.of(rules.requirements(run, 0), ReadyQueues.position(run, 0));
     }
     TreeMap<Requirements, QueuePosition> beginnings = new TreeMap<>();
     for (int task = 0; task < run.tasks().size(); task++) {
       if (mayComeFirst(run, task)) {
         beginnings.merge(
-            Requirements.of(run, task),
+            rules.requirements(run, task),
             ReadyQueues.position(run, task),
             (a, b) -> a.compareTo(b) <= 0 ? a : b);
       }
@@ -40,8 +40,8 @@ record Waiting(
   }
 
   /**
-   * Whether the task could be the first of this queued run to start. Task states are ignored: they
-   * can change while the run is queued, but the run's entries in the ready queues must not.
+   * Whether the task could be the first of this queued run to start. A task that has been skipped
+   * still counts, so that the run is not indexed again whenever a task becomes ready.
    */
   private static boolean mayComeFirst(Run run, int task) {
     return run.submission().origin().reuse() == null

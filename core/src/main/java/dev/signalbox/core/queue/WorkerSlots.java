@@ -13,7 +13,7 @@ import java.util.TreeSet;
 public final class WorkerSlots {
   private final WorkerId id;
   private final TreeSet<TaskRef> held = new TreeSet<>();
-  private int taken;
+  private final TreeSet<TaskRef> inSlots = new TreeSet<>();
   private volatile Resources used = Resources.NONE;
   private long gpusHeld;
   private volatile int slots;
@@ -91,12 +91,17 @@ public final class WorkerSlots {
   }
 
   public int free() {
-    return Math.max(0, slots - taken);
+    return Math.max(0, slots - taken());
   }
 
   /** The number of slots in use. */
   public int taken() {
-    return taken;
+    return inSlots.size();
+  }
+
+  /** The tasks whose attempts hold a slot. */
+  public NavigableSet<TaskRef> inSlots() {
+    return Collections.unmodifiableNavigableSet(inSlots);
   }
 
   /** The tasks with a live attempt on this worker. */
@@ -117,7 +122,7 @@ public final class WorkerSlots {
 
   void hold(TaskRef ref, Requirements asked, long gpus) {
     if (held.add(ref) && asked.slot()) {
-      taken++;
+      inSlots.add(ref);
       used = used.plus(asked.onWorker(), 1);
       gpusHeld |= gpus;
     }
@@ -125,7 +130,7 @@ public final class WorkerSlots {
 
   void release(TaskRef ref, Requirements asked, long gpus) {
     if (held.remove(ref) && asked.slot()) {
-      taken--;
+      inSlots.remove(ref);
       used = used.plus(asked.onWorker(), -1);
       gpusHeld &= ~gpus;
     }

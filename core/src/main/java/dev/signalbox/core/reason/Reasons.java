@@ -2,6 +2,7 @@ package dev.signalbox.core.reason;
 
 import dev.signalbox.core.dataset.DatasetWaits;
 import dev.signalbox.core.dataset.RunStarts;
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.expression.ExpressionException;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.TaskSpec;
@@ -13,6 +14,7 @@ import dev.signalbox.core.queue.RunQueue;
 import dev.signalbox.core.queue.Shortages;
 import dev.signalbox.core.queue.WorkerSlots;
 import dev.signalbox.core.run.Adoption;
+import dev.signalbox.core.run.Requeue;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunState;
@@ -122,13 +124,12 @@ public final class Reasons {
           "",
           group
               .map(this::full)
-              .or(
-                  () ->
-                      IntStream.range(0, run.tasks().size())
-                          .filter(task -> run.task(task).state() == TaskState.READY)
-                          .mapToObj(this::limit)
-                          .flatMap(Optional::stream)
-                          .findFirst())
+              .or(() ->
+                  IntStream.range(0, run.tasks().size())
+                      .filter(task -> run.task(task).state() == TaskState.READY)
+                      .mapToObj(this::limit)
+                      .flatMap(Optional::stream)
+                      .findFirst())
               .orElseGet(this::slot));
     }
   }
@@ -147,11 +148,10 @@ public final class Reasons {
   private Stream<String> inQueue(String queue, RunState now) {
     return state.runs().values().stream()
         .filter(other -> other.state() == now && other.spec().queue().equals(queue))
-        .map(
-            other ->
-                visible.test(other.spec().name())
-                    ? other.id() + " " + other.spec().name()
-                    : "runs of other namespaces")
+        .map(other ->
+            visible.test(other.spec().name())
+                ? other.id() + " " + other.spec().name()
+                : "runs of other namespaces")
         .distinct();
   }
 
@@ -227,7 +227,10 @@ public final class Reasons {
   private Optional<String> resources(int task) {
     return shortages
         .inUse(run, task)
-        .or(() -> shortages.reservedFor(run, task).map(this::reservation));
+        .or(() ->
+            shortages
+                .reservedFor(run, task, state.placementRules().reservations(state, state.clockMs()))
+                .map(this::reservation));
   }
 
   private String reservation(TaskRef holder) {
@@ -253,21 +256,17 @@ public final class Reasons {
     return claims.stream()
         .filter(claim -> !state.readyQueues().pools().hasRoom(claim))
         .findFirst()
-        .or(
-            () ->
-                claims.stream()
-                    .filter(claim -> hasWorker && claim.kind() == Claim.Kind.POOL)
-                    .findFirst())
-        .map(
-            claim ->
-                switch (claim.kind()) {
-                  case JOB ->
-                      "waits for other tasks: at most "
-                          + claim.slots()
-                          + " of its job run at a time";
-                  case STATE -> "waits for the same task of another run, which uses its state";
-                  case POOL -> pool(claim);
-                });
+        .or(() ->
+            claims.stream()
+                .filter(claim -> hasWorker && claim.kind() == Claim.Kind.POOL)
+                .findFirst())
+        .map(claim ->
+            switch (claim.kind()) {
+              case JOB ->
+                  "waits for other tasks: at most " + claim.slots() + " of its job run at a time";
+              case STATE -> "waits for the same task of another run, which uses its state";
+              case POOL -> pool(claim);
+            });
   }
 
   private String pool(Claim claim) {
@@ -314,6 +313,10 @@ public final class Reasons {
       String why = run.liveAttempt(task).message();
       if (why.isEmpty()) {
         addRoutine(spec.name(), "runs on " + worker);
+      } else if (Requeue.isStoreWait(why)) {
+        add(
+            spec.name(),
+            "waits without a slot, because " + ErrorCode.SECRET_STORE_UNAVAILABLE.textOf(why));
       } else {
         add(spec.name(), "has not started yet on " + worker + ": " + why);
       }

@@ -1,6 +1,7 @@
 package dev.signalbox.core.run;
 
 import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.validation.Engines;
 import java.util.List;
 import java.util.Optional;
 
@@ -19,6 +20,15 @@ public record Adoption(int number, long startedMs) {
     return Outcome.lost(
         ErrorCode.CONTAINER_ADOPTED,
         "worker " + from + " is gone; the next attempt adopts its pod");
+  }
+
+  /** Whether another worker could take over the pod of the task's live attempt. */
+  public static boolean isPossible(Run run, int task) {
+    Attempt attempt = run.liveAttempt(task);
+    return Engines.isInPod(run.taskSpec(task))
+        && !attempt.stop().requested()
+        && !Requeue.waitsForStore(attempt)
+        && run.taskSpec(task).hasRoomAfter(run.task(task).attempts().size());
   }
 
   public static boolean isHandedOver(Attempt attempt) {
@@ -55,7 +65,7 @@ public record Adoption(int number, long startedMs) {
     return (int)
         task.attempts().reversed().stream()
             .takeWhile(attempt -> attempt.state() != AttemptState.SUCCEEDED)
-            .filter(attempt -> !isHandedOver(attempt))
+            .filter(attempt -> !isHandedOver(attempt) && !Requeue.isRequeued(attempt.message()))
             .count();
   }
 

@@ -23,6 +23,17 @@ record AttemptRules(Run run, int task, long nowMs, RunContext context) {
   /** The outcome to record. A timeout is a success for a sleep, or with OnTimeout.SUCCEED. */
   Outcome recorded(Outcome reported) {
     TaskSpec spec = run.taskSpec(task);
+    Attempt attempt = run.liveAttempt(task);
+    if (reported.state() == AttemptState.CANCELLED && attempt.stop() == StopCause.DRAIN) {
+      return bounded(
+              reported.withMessage(
+                  ErrorCode.EXEC_DRAIN_DEADLINE.message(
+                      "stopped at the drain deadline of worker " + attempt.worker())))
+          .withUsage(reported.usage());
+    }
+    if (reported.state() == AttemptState.TIMED_OUT && Requeue.waitsForStore(attempt)) {
+      return reported.withMessage(attempt.message());
+    }
     boolean succeeds =
         spec.action() instanceof Action.Delay
             || (spec.action() instanceof Action.Wait
@@ -80,6 +91,9 @@ record AttemptRules(Run run, int task, long nowMs, RunContext context) {
       return new Next.End(
           outcome.state() == AttemptState.CANCELLED ? TaskState.CANCELLED : TaskState.FAILED,
           outcome.message());
+    }
+    if (Requeue.isRequeued(outcome.message()) && hasRoom()) {
+      return new Next.Again(0);
     }
     if (codes.skip().contains(exitCode)) {
       return new Next.End(TaskState.SKIPPED, "skipped by exit code " + exitCode);
@@ -180,7 +194,10 @@ record AttemptRules(Run run, int task, long nowMs, RunContext context) {
   private String describe(Outcome outcome) {
     String what = outcome.message().isEmpty() ? outcome.state().name() : outcome.message();
     if (outcome.state() == AttemptState.TIMED_OUT) {
-      what = "timed out after " + Spans.text(run.taskSpec(task).timeoutMs());
+      what =
+          "timed out after "
+              + Spans.text(run.taskSpec(task).timeoutMs())
+              + (Requeue.isStoreWait(what) ? ": " + what : "");
     }
     int attempts = run.task(task).attempts().size();
     return attempts == 1 ? what : what + " (attempt " + attempts + ")";

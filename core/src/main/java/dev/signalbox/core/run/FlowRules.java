@@ -154,4 +154,9 @@ public class FlowRules {
   public boolean warnsOfBackfillState() {
     return true;
   }
+
+  /** Whether a run that a task starts joins the trace of that task's attempt. */
+  public boolean tracesStartedRuns() {
+    return true;
+  }
 }

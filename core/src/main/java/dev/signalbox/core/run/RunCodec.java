@@ -183,6 +183,9 @@ public final class RunCodec {
     flags |= noted ? HAS_NOTE : 0;
     out.u8(submission.cause().ordinal() | flags).string(submission.requestId());
     if (hasOrigin) {
+      if (!origin.details().traceparent().isEmpty()) {
+        out.uses(Feature.TRACE_CONTEXT);
+      }
       extensions(origin).write(out);
       RunId retried = origin.retried();
       out.varint(origin.version()).varint(retried == null ? 0 : retried.value());

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param afterBackfill whether the updates of a backfill have triggered it
  * @param appends by task, identifies an append that may have committed; see {@link CopyIds}
  * @param awaitedBy the task that has started the run, and ends when the run does
+ * @param traceparent the {@link TraceContext} that it was submitted in; empty for none
  */
 public record RunDetails(
     @Nullable RunKind kind,
@@ -39,7 +40,8 @@ public record RunDetails(
     Map<String, String> appends,
     @Nullable TimeZoneRules zone,
     Carryover carryover,
-    RunInputs inputs) {
+    RunInputs inputs,
+    String traceparent) {
   public static final RunDetails NONE = new Builder().build();
 
   private static final String APPEND = "copy:";
@@ -85,6 +87,7 @@ public record RunDetails(
     copy.zone = zone;
     copy.carryover = carryover;
     copy.inputs = inputs;
+    copy.traceparent = traceparent;
     change.accept(copy);
     return copy.build();
   }
@@ -121,6 +124,9 @@ public record RunDetails(
     }
     appends.forEach((task, run) -> map.put(APPEND + task, run));
     inputs.encode(map);
+    if (!traceparent.isEmpty()) {
+      map.put(TraceContext.HEADER, traceparent);
+    }
     return map;
   }
 
@@ -156,17 +162,17 @@ public record RunDetails(
         withPrefix(APPEND, map),
         zone,
         Carryover.NONE,
-        RunInputs.decode(map));
+        RunInputs.decode(map),
+        map.getOrDefault(TraceContext.HEADER, ""));
   }
 
   static Map<String, String> withPrefix(String prefix, Map<String, String> map) {
     Map<String, String> found = new TreeMap<>();
-    map.forEach(
-        (key, value) -> {
-          if (key.startsWith(prefix)) {
-            found.put(key.substring(prefix.length()), value);
-          }
-        });
+    map.forEach((key, value) -> {
+      if (key.startsWith(prefix)) {
+        found.put(key.substring(prefix.length()), value);
+      }
+    });
     return found;
   }
 
@@ -190,6 +196,7 @@ public record RunDetails(
     @Nullable TimeZoneRules zone;
     Carryover carryover = Carryover.NONE;
     RunInputs inputs = RunInputs.NONE;
+    String traceparent = "";
 
     private RunDetails build() {
       return new RunDetails(
@@ -207,7 +214,8 @@ public record RunDetails(
           appends,
           zone,
           carryover,
-          inputs);
+          inputs,
+          traceparent);
     }
   }
 }

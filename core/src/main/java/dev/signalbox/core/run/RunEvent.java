@@ -30,6 +30,9 @@ public sealed interface RunEvent {
   /** Loops or nested jobs were expanded into tasks, which are at the end of the spec. */
   record TasksExpanded(RunId run, JobSpec spec) implements RunEvent {}
 
+  /** Tasks that have no live attempt now need other resources or labels. */
+  record RequestsChanged(RunId run, JobSpec spec) implements RunEvent {}
+
   record TaskReady(RunId run, int task, long notBeforeMs, long timeMs) implements RunEvent {}
 
   /** The delay before another attempt is over. */

@@ -19,6 +19,7 @@ public final class RunEvolution {
       case RunEvent.RunEnded e -> WHOLE_RUN;
       case RunEvent.RunLate e -> WHOLE_RUN;
       case RunEvent.TasksExpanded e -> WHOLE_RUN;
+      case RunEvent.RequestsChanged e -> WHOLE_RUN;
       case RunEvent.TaskReady e -> e.task();
       case RunEvent.TaskDue e -> e.task();
       case RunEvent.StateRead e -> e.task();
@@ -41,6 +42,7 @@ public final class RunEvolution {
       case RunEvent.RunLate e -> run.waiting(e.message());
       case RunEvent.RunEnded e -> run.ended(e.state(), e.message(), e.timeMs());
       case RunEvent.TasksExpanded e -> run.with(e.spec());
+      case RunEvent.RequestsChanged e -> run.with(e.spec());
       case RunEvent.TaskReady e ->
           run.with(
               e.task(),

@@ -77,6 +77,10 @@ public final class RunMetadata {
     return with(run, details -> details.delegated = new RunDetails.Delegated(datasets, window));
   }
 
+  public static Submission traced(Submission run, TraceContext parent) {
+    return with(run, details -> details.traceparent = parent.toString());
+  }
+
   public static Submission awaitedBy(TaskRef task, Submission run) {
     return with(run, details -> details.awaitedBy = task);
   }

@@ -144,7 +144,9 @@ public final class RunRules {
   /** Records why the attempt has not started. A report that arrives after the start is ignored. */
   public void attemptWaiting(int task, String why) {
     Attempt attempt = run.liveAttempt(task);
-    if (attempt.state() == AttemptState.ASSIGNED && !attempt.message().equals(why)) {
+    // An attempt that has given up its slot cannot get it back.
+    boolean regresses = Requeue.waitsForStore(attempt) && !Requeue.isStoreWait(why);
+    if (attempt.state() == AttemptState.ASSIGNED && !attempt.message().equals(why) && !regresses) {
       emit(new RunEvent.AttemptWaiting(run.id(), task, why));
     }
   }
@@ -273,11 +275,10 @@ public final class RunRules {
   /** Skips a loop or a nested job that would let later tasks run without an approval. */
   private boolean endsUnapproved(int task) {
     Optional<String> approval = context.rules().recovery().missingApproval(run, task);
-    approval.ifPresent(
-        name ->
-            emit(
-                new RunEvent.TaskEnded(
-                    run.id(), task, TaskState.SKIPPED, name + " was not approved", nowMs, true)));
+    approval.ifPresent(name ->
+        emit(
+            new RunEvent.TaskEnded(
+                run.id(), task, TaskState.SKIPPED, name + " was not approved", nowMs, true)));
     return approval.isPresent();
   }
 
@@ -304,9 +305,8 @@ public final class RunRules {
     return run.submission().origin().reuse() != null
         && run.taskSpec(task).needs().stream()
             .map(run.spec()::indexOf)
-            .anyMatch(
-                part ->
-                    Reuse.isLeftOut(run, part) || (standsForOthers(part) && hasPartLeftOut(part)));
+            .anyMatch(part ->
+                Reuse.isLeftOut(run, part) || (standsForOthers(part) && hasPartLeftOut(part)));
   }
 
   private void start(int task) {

@@ -8,7 +8,9 @@ public enum StopCause {
   /** No client fetched output within the submission's fetch timeout. */
   NOT_FETCHED,
   /** A user requested cancellation, including of tasks with the rule {@code always}. */
-  AT_ONCE;
+  AT_ONCE,
+  /** The deadline of the worker's drain has passed. Only for attempts, from feature level 6. */
+  DRAIN;
 
   public boolean requested() {
     return this != NONE;

@@ -8,7 +8,7 @@ import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.validation.Engines;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 
 /** Decides which resources an attempt gets, both for choosing a worker and for running it. */
 public final class TaskResources {
@@ -44,23 +44,29 @@ public final class TaskResources {
    * Applies each namespace's default resources to the tasks from index {@code from}. Tasks keep
    * them if the policy changes, so an attempt releases exactly what it took.
    */
-  public static JobSpec withDefaults(Run run, int from, Function<String, Resources> defaults) {
+  public static JobSpec withDefaults(
+      Run run, int from, BiFunction<String, TaskSpec, Resources> defaults) {
     List<TaskSpec> tasks = new ArrayList<>(run.spec().tasks());
     boolean changed = false;
     for (int task = from; task < tasks.size(); task++) {
       TaskSpec spec = tasks.get(task);
-      Resources given = defaults.apply(FullName.namespace(TaskDatasets.job(run, task)));
-      if (!given.isEmpty() && spec.action().takesSlot() && Engines.isProgram(spec)) {
-        // A container's own limits replace the defaults, and so count for the quota.
-        Resources ofContainer =
-            Resources.NONE
-                .with(Resources.MEMORY, spec.container().memoryBytes())
-                .with(Resources.CPUS, spec.container().cpuMillis());
-        Resources all = spec.get(TaskOption.RESOURCES).or(ofContainer).or(given);
-        tasks.set(task, spec.with(TaskOption.RESOURCES, all));
-        changed = true;
-      }
+      Resources given = defaults.apply(FullName.namespace(TaskDatasets.job(run, task)), spec);
+      tasks.set(task, withDefaults(spec, given));
+      changed |= !given.isEmpty() && spec.action().takesSlot() && Engines.isProgram(spec);
     }
     return changed ? run.spec().withTasks(tasks) : run.spec();
+  }
+
+  public static TaskSpec withDefaults(TaskSpec spec, Resources defaults) {
+    if (defaults.isEmpty() || !spec.action().takesSlot() || !Engines.isProgram(spec)) {
+      return spec;
+    }
+    // A container's own limits replace the defaults, and so count for the quota.
+    Resources ofContainer =
+        Resources.NONE
+            .with(Resources.MEMORY, spec.container().memoryBytes())
+            .with(Resources.CPUS, spec.container().cpuMillis());
+    return spec.with(
+        TaskOption.RESOURCES, spec.get(TaskOption.RESOURCES).or(ofContainer).or(defaults));
   }
 }

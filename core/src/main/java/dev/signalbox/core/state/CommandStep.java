@@ -21,6 +21,8 @@ import dev.signalbox.core.machine.Effect;
 import dev.signalbox.core.machine.Event;
 import dev.signalbox.core.machine.Step;
 import dev.signalbox.core.openlineage.LineageDecisions;
+import dev.signalbox.core.queue.AwaitedRuns;
+import dev.signalbox.core.queue.UnmetRequests;
 import dev.signalbox.core.queue.WorkerAccess;
 import dev.signalbox.core.registry.JobRegistry;
 import dev.signalbox.core.registry.RegisteredJob;
@@ -89,12 +91,11 @@ final class CommandStep implements Step<State> {
       jobs.forEach(job -> JobChanges.changed(this, job.name(), before));
       gone.forEach(job -> JobChanges.changed(this, job, before));
       gone.forEach(this::discardWorkingCopies);
-      jobs.forEach(
-          job ->
-              TaskStateDecisions.renameTasks(
-                  this,
-                  job.name(),
-                  () -> before.renamesTo(job.spec(), job.metadata().renamedFrom())));
+      jobs.forEach(job ->
+          before.get(job.name()).ifPresent(old -> UnmetRequests.correct(this, job, old.spec())));
+      jobs.forEach(job ->
+          TaskStateDecisions.renameTasks(
+              this, job.name(), () -> before.renamesTo(job.spec(), job.metadata().renamedFrom())));
     } else if (event instanceof RegistryEvent.JobRenamed(String from, String to)) {
       TaskStateDecisions.renameJob(this, from, to);
     } else if (event instanceof ScheduleEvent.BackfillChanged changed) {
@@ -250,6 +251,9 @@ final class CommandStep implements Step<State> {
       settled = endAwaitingTasks(settled);
       wakeups.settle();
     }
+    if (!events.isEmpty()) {
+      AwaitedRuns.unblock(this);
+    }
     return decision;
   }
 
@@ -338,7 +342,10 @@ final class CommandStep implements Step<State> {
       return run;
     }
     JobSpec job =
-        TaskResources.withDefaults(run, fromTask, name -> access.quota(name).defaultResources());
+        TaskResources.withDefaults(
+            run,
+            fromTask,
+            (name, task) -> state.placementRules().defaults(access.quota(name), task));
     return job.equals(run.spec()) ? run : run.with(job);
   }
 

@@ -88,6 +88,7 @@ public record Entry(long timeMs, List<Command> commands) {
           ClearJobState::read,
           ChangeNote::read,
           ChangeDatasets::read,
+          ChangeTogether::read,
           (tag, in) -> ChangeSettings.read(tag, in, SETTINGS));
 
   public Entry {

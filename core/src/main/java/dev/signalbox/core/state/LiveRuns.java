@@ -51,6 +51,8 @@ final class LiveRuns {
     int task = RunEvolution.taskOf(event);
     if (event instanceof RunEvent.TasksExpanded) {
       charge(after, RunSize.growth(before, after), 0);
+    } else if (event instanceof RunEvent.RequestsChanged) {
+      charge(after, RunSize.of(after) - RunSize.of(before), 0);
     } else if (event instanceof RunEvent.InputsRead) {
       charge(after, RunSize.of(after.submission()) - RunSize.of(before.submission()), 0);
     } else if (task != RunEvolution.WHOLE_RUN) {

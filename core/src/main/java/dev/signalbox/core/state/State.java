@@ -9,6 +9,7 @@ import dev.signalbox.core.alert.Alerts;
 import dev.signalbox.core.alert.AlertsChanged;
 import dev.signalbox.core.attempt.AttemptView;
 import dev.signalbox.core.auth.AuthState;
+import dev.signalbox.core.budget.LimitRules;
 import dev.signalbox.core.budget.StateBudget;
 import dev.signalbox.core.budget.StateKind;
 import dev.signalbox.core.compat.LevelRules;
@@ -90,7 +91,8 @@ public final class State implements AttemptView, LineageView, SettingView {
   private static final int DEFAULT_CONCURRENCY = 1_000;
 
   private final StateBudget budget = new StateBudget(new BudgetLimits());
-  private final ReadyQueues readyQueues = new ReadyQueues(this::limits, budget);
+  private final ReadyQueues readyQueues =
+      new ReadyQueues(this::limits, this::placementRules, budget);
   private final LiveRuns runs = new LiveRuns(readyQueues.quotas(), this::rules);
   private final RunIndexes indexes = new RunIndexes(readyQueues, this::held);
   private final Requests requests = new Requests(budget);
@@ -288,8 +290,12 @@ public final class State implements AttemptView, LineageView, SettingView {
   }
 
   /** Whether a ready task fits on some worker, if no worker is excluded. */
-  public boolean placeable() {
-    return Placement.next(readyQueues, EligibleWorkers.except(readyQueues, List.of())).isPresent();
+  public boolean placeable(long nowMs) {
+    return Placement.next(
+            readyQueues,
+            EligibleWorkers.except(readyQueues, List.of()),
+            placementRules().reservations(this, nowMs))
+        .isPresent();
   }
 
   /** The next deadline, on the clock of the log's timestamps. */
@@ -425,8 +431,8 @@ public final class State implements AttemptView, LineageView, SettingView {
 
   private Run evolveRun(RunEvent event) {
     Run before = run(event.run()).orElseThrow();
-    int task = RunEvolution.taskOf(event);
     Run after = RunEvolution.evolve(before, event);
+    int task = changedPart(before, after, RunEvolution.taskOf(event));
     if (event instanceof RunEvent.TasksExpanded && !rules().flow().reindexesExpanded(before)) {
       runs.change(before, after, event);
       return after;
@@ -454,6 +460,16 @@ public final class State implements AttemptView, LineageView, SettingView {
       indexes.enlist(after, task);
     }
     return after;
+  }
+
+  /** A queued run is indexed as a whole, by what its first tasks need. */
+  private int changedPart(Run before, Run after, int task) {
+    boolean needsLess =
+        task != RunEvolution.WHOLE_RUN
+            && before.state() == RunState.QUEUED
+            && before.task(task).state().terminal() != after.task(task).state().terminal()
+            && placementRules().isPlannedByLeader();
+    return needsLess ? RunEvolution.WHOLE_RUN : task;
   }
 
   private void recordEnd(Run run) {
@@ -501,13 +517,16 @@ public final class State implements AttemptView, LineageView, SettingView {
   /** Replaces the jobs and the feature level, and requeues the affected runs. */
   private void relist(JobRegistry newJobs, LevelHistory newLevels) {
     AdmissionRules admission = LevelRules.at(newLevels.active()).admission();
+    boolean reordersQueued =
+        placementRules().isPlannedByLeader()
+            != LevelRules.at(newLevels.active()).placement().isPlannedByLeader();
     List<Run> moving =
         runs.all().values().stream()
-            .filter(
-                run ->
-                    held(run) != newJobs.holds(run)
-                        || !limits(run.submission())
-                            .equals(admission.limitsOf(run.submission(), newJobs)))
+            .filter(run ->
+                held(run) != newJobs.holds(run)
+                    || (run.state() == RunState.QUEUED && reordersQueued)
+                    || !limits(run.submission())
+                        .equals(admission.limitsOf(run.submission(), newJobs)))
             .toList();
     moving.forEach(indexes::delist);
     jobs = newJobs;
@@ -536,11 +555,10 @@ public final class State implements AttemptView, LineageView, SettingView {
     Set<String> seen = new TreeSet<>();
     Stream.concat(change.removed().stream(), change.added().stream())
         .filter(each -> seen.add(each.kind().tag() + " " + each.key()))
-        .forEach(
-            each -> {
-              settings.get(each.kind(), each.key()).ifPresent(old -> charge(old, -1));
-              after.get(each.kind(), each.key()).ifPresent(next -> charge(next, 1));
-            });
+        .forEach(each -> {
+          settings.get(each.kind(), each.key()).ifPresent(old -> charge(old, -1));
+          after.get(each.kind(), each.key()).ifPresent(next -> charge(next, 1));
+        });
   }
 
   private void changeValue(SharedValue value, boolean removed) {
@@ -590,6 +608,11 @@ public final class State implements AttemptView, LineageView, SettingView {
     @Override
     public long overheadBytes() {
       return FAILURE_BYTES * alerts.failingCount() + lineageOutbox.bytes();
+    }
+
+    @Override
+    public LimitRules rules() {
+      return State.this.rules().limits();
     }
   }
 

@@ -24,6 +24,7 @@ import dev.signalbox.core.machine.Step;
 import dev.signalbox.core.note.ChangeNote;
 import dev.signalbox.core.openlineage.LineageCommand;
 import dev.signalbox.core.openlineage.LineageDecisions;
+import dev.signalbox.core.queue.Drains;
 import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.core.queue.QueueDecisions;
 import dev.signalbox.core.registry.RegistryCommand;
@@ -81,6 +82,7 @@ final class StateMachine {
       case AlertCommand c -> AlertDecisions.decide(step, c);
       case LineageCommand c -> LineageDecisions.decide(step, c);
       case ChangeSettings c -> SettingDecisions.change(step, c);
+      case ChangeTogether c -> c.decide(step, each -> decide(step, each));
       case AnswerApproval c ->
           ApprovalDecisions.answer(step, c, run -> RunStarts.changes(state, run));
       case SetTaskState c -> TaskStateDecisions.set(step, c);
@@ -112,6 +114,7 @@ final class StateMachine {
         timer.fire(step);
       }
     }
+    Drains.passTime(step);
     ScheduleDecisions.passTicks(step);
     BackfillDecisions.passTicks(step);
     FreshnessAlerts.passTime(step);
@@ -142,6 +145,7 @@ final class StateMachine {
     long due =
         Math.min(
             first == Long.MAX_VALUE ? first : first - state.aheadMs(), state.alerts().nextDueMs());
+    due = Math.min(due, state.readyQueues().policy().nextDeadlineMs());
     return due == Long.MAX_VALUE ? OptionalLong.empty() : OptionalLong.of(due);
   }
 }

@@ -21,6 +21,7 @@ import dev.signalbox.core.run.SubmissionCheck;
 import dev.signalbox.core.run.Task;
 import dev.signalbox.core.run.TaskRef;
 import dev.signalbox.core.run.TaskState;
+import dev.signalbox.core.run.TraceContext;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -128,6 +129,10 @@ public final class SeparateRuns {
     RunId id = new RunId(step.state().nextRun());
     RuleSet rules = step.state().rules();
     next = RunMetadata.startedBy(run, next.withOrigin(origin), rules);
+    if (rules.flow().tracesStartedRuns()) {
+      Run assigned = step.state().run(run.id()).orElseThrow();
+      next = RunMetadata.traced(next, TraceContext.of(assigned, assigned.liveAttempt(task)));
+    }
     next =
         call instanceof Action.AwaitedJob
             ? RunMetadata.awaitedBy(new TaskRef(run.id().value(), task), next)

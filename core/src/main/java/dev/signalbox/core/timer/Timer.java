@@ -7,6 +7,7 @@ import dev.signalbox.core.run.Adoption;
 import dev.signalbox.core.run.Attempt;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Lateness;
+import dev.signalbox.core.run.Requeue;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunEvent;
 import dev.signalbox.core.run.RunId;
@@ -59,7 +60,9 @@ public record Timer(long timeMs, long run, int task, Kind kind) implements Compa
       return Optional.empty();
     }
     return task.live()
-        .filter(a -> a.state() == AttemptState.RUNNING && a.stop() == StopCause.NONE)
+        .filter(a ->
+            (a.state() == AttemptState.RUNNING || Requeue.waitsForStore(a))
+                && a.stop() == StopCause.NONE)
         .map(a -> beganMs(spec, task, a) + spec.attemptMs())
         .map(timeMs -> new Timer(timeMs, id, index, Timer.Kind.ATTEMPT_TIMEOUT));
   }
@@ -70,6 +73,9 @@ public record Timer(long timeMs, long run, int task, Kind kind) implements Compa
    * attempt that took over a running pod counts from the pod's start.
    */
   private static long beganMs(TaskSpec spec, Task task, Attempt live) {
+    if (Requeue.waitsForStore(live)) {
+      return live.assignedMs();
+    }
     long firstMs = task.attempts().getFirst().startedMs();
     return spec.action() instanceof Action.Wait && firstMs > 0
         ? firstMs

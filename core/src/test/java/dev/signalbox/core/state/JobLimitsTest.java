@@ -97,7 +97,7 @@ class JobLimitsTest {
     submit(1, "x");
     fill();
     State restored = StateBytes.read(StateBytes.of(story.state));
-    assertThat(restored.placeable()).isFalse();
+    assertThat(restored.placeable(Story.START_MS)).isFalse();
   }
 
   @Test

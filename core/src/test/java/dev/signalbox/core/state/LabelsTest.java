@@ -82,7 +82,7 @@ class LabelsTest {
     assertThat(new Shortages(story.state.readyQueues()).noWorker(story.run(run))).isEmpty();
     story.accept(new AttemptCommand.LoseWorker(GPU, 0));
     assertThat(new Shortages(story.state.readyQueues()).noWorker(story.run(run))).isPresent();
-    assertThat(story.state.placeable()).isFalse();
+    assertThat(story.state.placeable(Story.START_MS)).isFalse();
   }
 
   @Test

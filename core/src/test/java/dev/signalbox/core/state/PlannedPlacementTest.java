@@ -110,12 +110,12 @@ class PlannedPlacementTest {
   }
 
   @Test
-  void plansStartTheSameTasksAsLevel5() {
+  void plansStartTheSameTasksAsLevel5UnlessAPoolsTaskHasResources() {
     for (long seed = SEED; seed < SEED + 10; seed++) {
-      assertThat(starts(FeatureLevel.L6, seed))
+      assertThat(starts(FeatureLevel.L6, seed, false))
           .as("seed %d", seed)
           .isNotEmpty()
-          .isEqualTo(starts(FeatureLevel.L5, seed));
+          .isEqualTo(starts(FeatureLevel.L5, seed, false));
     }
   }
 
@@ -124,14 +124,14 @@ class PlannedPlacementTest {
   void theChoicesOfLevel5AreFrozen() {
     assertThat(
             IntStream.range(0, 10)
-                .mapToObj(seed -> starts(FeatureLevel.L5, seed))
+                .mapToObj(seed -> starts(FeatureLevel.L5, seed, true))
                 .toList()
                 .hashCode())
         .isEqualTo(-1128402279);
   }
 
   /** Applies a random history, and returns when and where each attempt started. */
-  private static List<String> starts(FeatureLevel level, long seed) {
+  private static List<String> starts(FeatureLevel level, long seed, boolean sizedInPools) {
     Random random = new Random(seed);
     Story history = new Story(level);
     history.accept(new QueueCommand.SetQueue("narrow", 2));
@@ -140,7 +140,7 @@ class PlannedPlacementTest {
     List<String> starts = new ArrayList<>();
     for (int step = 0; step < 150; step++) {
       for (int i = random.nextInt(5); i >= 0; i--) {
-        history.apply(anyCommand(history.state, random));
+        history.apply(anyCommand(history.state, random, sizedInPools));
       }
       for (Effect effect : history.accept(FILL).effects()) {
         starts.add(step + " " + effect.key() + " " + effect.worker().value());
@@ -149,7 +149,7 @@ class PlannedPlacementTest {
     return starts;
   }
 
-  private static Command anyCommand(State state, Random random) {
+  private static Command anyCommand(State state, Random random, boolean sizedInPools) {
     List<Effect> live = Story.due(state);
     int kind = random.nextInt(20);
     if (kind == 0 || state.workers().isEmpty()) {
@@ -164,7 +164,13 @@ class PlannedPlacementTest {
     }
     String name = List.of("job", "a/job", "b/job").get(random.nextInt(3));
     List<TaskSpec> tasks =
-        IntStream.rangeClosed(0, random.nextInt(3)).mapToObj(i -> anyTask(i, random)).toList();
+        IntStream.rangeClosed(0, random.nextInt(3))
+            .mapToObj(i -> anyTask(i, random))
+            .map(task ->
+                sizedInPools || task.get(TaskOption.POOL).isNone()
+                    ? task
+                    : task.with(TaskOption.RESOURCES, Resources.NONE))
+            .toList();
     var job =
         new JobSpec(
             name, Map.of(), random.nextInt(3) == 0 ? "narrow" : JobSpec.QUEUE_DEFAULT, 0, tasks);

@@ -38,9 +38,8 @@ class QueueTest {
   /** Fills these workers' slots, and returns the runs whose tasks were assigned. */
   private List<Long> place(WorkerId... workers) {
     return story.accept(new AttemptCommand.FillSlots(List.of(workers))).events().stream()
-        .map(
-            event ->
-                event instanceof Event.OfRun(RunEvent.AttemptAssigned e) ? e.run().value() : 0L)
+        .map(event ->
+            event instanceof Event.OfRun(RunEvent.AttemptAssigned e) ? e.run().value() : 0L)
         .filter(run -> run > 0)
         .toList();
   }
@@ -133,11 +132,11 @@ class QueueTest {
 
   @Test
   void placementIsDueOnlyWhileSomethingCanBePlaced() {
-    assertThat(story.state.placeable()).isFalse();
+    assertThat(story.state.placeable(Story.START_MS)).isFalse();
     submit(JobSpec.QUEUE_DEFAULT, 0);
-    assertThat(story.state.placeable()).isTrue();
+    assertThat(story.state.placeable(Story.START_MS)).isTrue();
     story.accept(new QueueCommand.RegisterWorker(Story.WORKER, 0));
-    assertThat(story.state.placeable()).isFalse();
+    assertThat(story.state.placeable(Story.START_MS)).isFalse();
   }
 
   @Test

@@ -244,9 +244,9 @@ class QuotasTest {
     Story old = Story.withSlots(1, FeatureLevel.L3);
     old.accept(new ChangeSettings(List.of(), List.of(withUser())));
     old.submit(Submission.of(job("a/job", 1)));
-    assertThat(old.state.placeable()).isTrue();
+    assertThat(old.state.placeable(Story.START_MS)).isTrue();
     old.accept(new ClusterCommand.RaiseLevel(FeatureLevel.L4));
-    assertThat(old.state.placeable()).isFalse();
+    assertThat(old.state.placeable(Story.START_MS)).isFalse();
     for (Command command :
         List.of(
             new ChangeSettings(

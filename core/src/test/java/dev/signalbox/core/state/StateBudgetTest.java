@@ -175,6 +175,15 @@ class StateBudgetTest {
   }
 
   @Test
+  void anotherNamespacesGrowthDoesNotFailARunningTask() {
+    RunId run = start("alpha/job", Story.task("t"));
+    fill(StateKind.VALUES);
+    new StateFiller(story, "beta", TEXT).fill(StateKind.VALUES);
+    succeed(run, 0, "5");
+    assertThat(story.run(run).state()).isEqualTo(RunState.SUCCEEDED);
+  }
+
+  @Test
   void aLoopThatDoesNotFitFailsWithoutItsItems() {
     List<String> items = IntStream.range(0, 1_000).mapToObj(Integer::toString).toList();
     RunId run =

@@ -67,7 +67,7 @@ class WaitForTest {
     assertThat(story.run(waits).tasks().running())
         .as("two entries of 1,000 tasks, less the other run's")
         .isEqualTo(1_999);
-    while (story.state.placeable()) {
+    while (story.state.placeable(Story.START_MS)) {
       place();
     }
     assertThat(story.run(waits).tasks().running()).isEqualTo(5_000);

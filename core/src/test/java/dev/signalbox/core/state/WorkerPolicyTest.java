@@ -37,7 +37,7 @@ class WorkerPolicyTest {
     assertThat(story.run(before).state()).isEqualTo(RunState.SUCCEEDED);
     assertThat(story.run(after).state()).isEqualTo(RunState.QUEUED);
     assertThat(new Shortages(story.state.readyQueues()).noWorker(story.run(after))).isPresent();
-    assertThat(StateBytes.read(StateBytes.of(story.state)).placeable()).isFalse();
+    assertThat(StateBytes.read(StateBytes.of(story.state)).placeable(Story.START_MS)).isFalse();
 
     story.accept(new QueueCommand.DrainWorker(WORKER, false));
     story.accept(FILL);

@@ -30,7 +30,6 @@ import software.amazon.awssdk.services.sts.model.Credentials;
  * role through STS, and never uses the server's own AWS credentials.
  */
 final class AwsSecretsClient implements StoreClient {
-  private static final int SESSION_NAME_CHARS_MAX = 64;
 
   /** The shortest session that AWS STS allows. */
   private static final int SESSION_SECONDS = 900;
@@ -45,9 +44,11 @@ final class AwsSecretsClient implements StoreClient {
       TrustManager[] trust = TrustedRoots.managers(Pem.certificates(store.caCertificates()));
       http.tlsTrustManagersProvider(() -> trust);
     }
-    sts = configure(StsClient.builder().httpClientBuilder(http), store, settings).build();
+    String stsAddress = settings.stsAddress().isEmpty() ? store.address() : settings.stsAddress();
+    sts = configure(StsClient.builder().httpClientBuilder(http), stsAddress, settings).build();
     secrets =
-        configure(SecretsManagerClient.builder().httpClientBuilder(http), store, settings).build();
+        configure(SecretsManagerClient.builder().httpClientBuilder(http), store.address(), settings)
+            .build();
   }
 
   /**
@@ -55,37 +56,31 @@ final class AwsSecretsClient implements StoreClient {
    * reads the server's profile files nor queries the instance metadata service.
    */
   private static <B extends AwsClientBuilder<B, ?>> B configure(
-      B builder, SecretStore store, SecretStore.Aws settings) {
-    if (!store.address().isEmpty()) {
-      builder.endpointOverride(URI.create(store.address()));
+      B builder, String address, SecretStore.Aws settings) {
+    if (!address.isEmpty()) {
+      builder.endpointOverride(URI.create(address));
     }
     return builder
         .region(Region.of(settings.region()))
         .credentialsProvider(AnonymousCredentialsProvider.create())
         .defaultsMode(DefaultsMode.STANDARD)
-        .overrideConfiguration(
-            all ->
-                all.defaultProfileFile(ProfileFile.aggregator().build())
-                    .retryStrategy(AwsRetryStrategy.doNotRetry())
-                    .apiCallTimeout(TIMEOUT));
+        .overrideConfiguration(all ->
+            all.defaultProfileFile(ProfileFile.aggregator().build())
+                .retryStrategy(AwsRetryStrategy.doNotRetry())
+                .apiCallTimeout(TIMEOUT));
   }
 
   @Override
   public Session login(String role, String token, String name) throws StoreException {
-    String safe = name.replaceAll("[^\\w+=,.@-]", "-");
     Credentials assumed =
-        call(
-            () ->
-                sts.assumeRoleWithWebIdentity(
-                        request ->
-                            request
-                                .roleArn(role)
-                                .webIdentityToken(token)
-                                .durationSeconds(SESSION_SECONDS)
-                                .roleSessionName(
-                                    safe.substring(
-                                        0, Math.min(safe.length(), SESSION_NAME_CHARS_MAX))))
-                    .credentials());
+        call(() ->
+            sts.assumeRoleWithWebIdentity(request ->
+                    request
+                        .roleArn(role)
+                        .webIdentityToken(token)
+                        .durationSeconds(SESSION_SECONDS)
+                        .roleSessionName(name))
+                .credentials());
     var credentials =
         StaticCredentialsProvider.create(
             AwsSessionCredentials.create(
@@ -93,11 +88,10 @@ final class AwsSecretsClient implements StoreClient {
     return path -> {
       String value =
           call(() ->
-                  secrets.getSecretValue(
-                      request ->
-                          request
-                              .secretId(path)
-                              .overrideConfiguration(own -> own.credentialsProvider(credentials))))
+                  secrets.getSecretValue(request ->
+                      request
+                          .secretId(path)
+                          .overrideConfiguration(own -> own.credentialsProvider(credentials))))
               .secretString();
       if (value == null) {
         throw StoreException.rejected("the secret is binary; store it as text");

@@ -3,7 +3,6 @@ package dev.signalbox.sso;
 import dev.signalbox.api.v1.GroupRoles;
 import dev.signalbox.api.v1.ListGroupsRequest;
 import dev.signalbox.api.v1.ListGroupsResponse;
-import dev.signalbox.core.auth.Grants;
 import dev.signalbox.core.auth.GroupBinding;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.server.rpc.AuthErrors;
@@ -14,21 +13,7 @@ import java.util.Optional;
 /** Handles the API calls that assign roles to identity provider groups. */
 record GroupCalls(AuthStore store) {
   GroupRoles set(GroupRoles request) {
-    var _ = store.authority();
-    if (!GroupBinding.isName(request.getGroup())) {
-      throw SsoErrors.invalid("a group's name has 1 to 256 characters, and no control characters");
-    }
-    Grants grants;
-    try {
-      grants = GrantMessages.grants(request.getGrantsList());
-    } catch (IllegalArgumentException e) {
-      throw SsoErrors.invalid(String.valueOf(e.getMessage()));
-    }
-    if (grants.isEmpty()) {
-      throw SsoErrors.invalid(
-          "a group needs a role; to remove all, use: signalbox auth group delete");
-    }
-    GroupBinding binding = new GroupBinding(request.getGroup(), grants);
+    GroupBinding binding = store.binding(request.getGroup(), request.getGrantsList());
     store.update(GroupBinding.KIND, binding.group(), _ -> Optional.of(binding));
     return message(binding);
   }
@@ -48,11 +33,10 @@ record GroupCalls(AuthStore store) {
         store
             .now()
             .get(GroupBinding.KIND, group)
-            .orElseThrow(
-                () ->
-                    AuthErrors.notFound(
-                        "group %s has no roles; see: signalbox auth group list"
-                            .formatted(Quoting.quote(group))));
+            .orElseThrow(() ->
+                AuthErrors.notFound(
+                    "group %s has no roles; see: signalbox auth group list"
+                        .formatted(Quoting.quote(group))));
     store.update(GroupBinding.KIND, group, _ -> Optional.empty());
     return message(binding);
   }

@@ -147,7 +147,7 @@ class IdentityTest {
 
   @Test
   void identitiesNeedLevel5() {
-    var store = new SecretStore("aws", new SecretStore.Aws("eu-west-1"), "", "role", "sts", "");
+    var store = new SecretStore("aws", new SecretStore.Aws("eu-west-1", ""), "", "role", "sts", "");
     String location =
         SecretLocation.parse("aws:arn:aws:secretsmanager:eu-west-1:1:secret:db#pass word")
             .orElseThrow()

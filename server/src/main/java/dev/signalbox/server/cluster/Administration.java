@@ -69,15 +69,17 @@ record Administration(Cluster cluster, Replica replica, OtherServers others, Con
 
   private ClusterInfo withWorkers(ClusterInfo servers) {
     return ClusterDescription.with(
-        servers, replica.workerStatuses(ATTEMPTS_SHOWN_MAX), replica.state().readyQueues());
+        servers, replica.workerStatuses(ATTEMPTS_SHOWN_MAX), replica.state());
   }
 
   private List<String> warnings(Group.Members members) {
     List<String> warnings = new ArrayList<>(conditions.differences(members, cluster.id()));
     for (String id : replica.policy().drained()) {
-      warnings.add(
-          "%s is drained and gets no new tasks. To resume, run: signalbox cluster undrain %s"
-              .formatted(id, id));
+      if (members.find(id).isPresent() || replica.state().worker(new WorkerId(id)).isPresent()) {
+        warnings.add(
+            "%s is drained and gets no new tasks. To resume, run: signalbox cluster undrain %s"
+                .formatted(id, id));
+      }
     }
     List<String> holders =
         replica.workerStatuses(0).stream()
@@ -105,15 +107,14 @@ record Administration(Cluster cluster, Replica replica, OtherServers others, Con
         .state()
         .auth()
         .get(NodeIdentity.KIND, id)
-        .ifPresent(
-            known ->
-                replica
-                    .commands()
-                    .propose(new ChangeSettings(List.of(known), List.of(known.revoke())))
-                    .toCompletableFuture()
-                    .join());
+        .ifPresent(known ->
+            replica
+                .commands()
+                .propose(new ChangeSettings(List.of(known), List.of(known.revoke())))
+                .toCompletableFuture()
+                .join());
     if (replica.policy().drained().contains(id)) {
-      drain(id, false);
+      drain(id, false, Duration.ZERO);
     }
   }
 
@@ -153,7 +154,7 @@ record Administration(Cluster cluster, Replica replica, OtherServers others, Con
   }
 
   @Override
-  public void drain(String id, boolean drained) {
+  public void drain(String id, boolean drained, Duration deadline) {
     TreeSet<String> known = new TreeSet<>(replica.policy().drained());
     cluster.group().members().all().map(Member::id).forEach(known::add);
     replica.workerStatuses(0).stream()
@@ -165,7 +166,10 @@ record Administration(Cluster cluster, Replica replica, OtherServers others, Con
           ErrorCode.CLUSTER_SERVER_NOT_FOUND,
           "there is no server or worker %s; see signalbox workers".formatted(Quoting.quote(id)));
     }
-    var drain = replica.commands().report(new QueueCommand.DrainWorker(new WorkerId(id), drained));
+    var drain =
+        replica
+            .commands()
+            .report(new QueueCommand.DrainWorker(new WorkerId(id), drained, deadline.toMillis()));
     try {
       if (drain.toCompletableFuture().join() instanceof Decision.Rejected rejected) {
         throw new ServiceException(

@@ -1,6 +1,7 @@
 package dev.signalbox.server.cluster;
 
 import dev.signalbox.api.v1.ClusterInfo;
+import java.time.Duration;
 
 /**
  * Administrative operations on a cluster. Each call may block on another server. A rejected change
@@ -19,5 +20,5 @@ public interface ClusterAdmin {
   void transferLeader(String id);
 
   /** Stops or resumes giving new tasks to a server or worker. */
-  void drain(String id, boolean drained);
+  void drain(String id, boolean drained, Duration deadline);
 }

@@ -1,9 +1,11 @@
 package dev.signalbox.server.cluster;
 
 import com.google.protobuf.util.Durations;
+import com.google.protobuf.util.Timestamps;
 import dev.signalbox.api.v1.ClusterInfo;
 import dev.signalbox.core.queue.Labels;
 import dev.signalbox.core.queue.ReadyQueues;
+import dev.signalbox.core.state.State;
 import dev.signalbox.server.raft.log.Group.Member;
 import dev.signalbox.server.raft.log.Group.Members;
 import dev.signalbox.server.raft.log.Group.Progress;
@@ -89,8 +91,8 @@ public final class ClusterDescription {
   }
 
   /** Adds the workers to a description of the servers. */
-  static ClusterInfo with(
-      ClusterInfo servers, List<WorkerStatus> workers, ReadyQueues readyQueues) {
+  static ClusterInfo with(ClusterInfo servers, List<WorkerStatus> workers, State state) {
+    ReadyQueues readyQueues = state.readyQueues();
     ClusterInfo.Builder info = servers.toBuilder();
     for (WorkerStatus worker : workers) {
       ClusterInfo.Worker.Builder each =
@@ -100,17 +102,20 @@ public final class ClusterDescription {
               .addAllLabels(Labels.withoutTaskTypes(worker.labels()))
               .addAllTaskTypes(Labels.taskTypes(worker.labels()))
               .setDrained(readyQueues.policy().isDrained(worker.id()))
+              .setSlotsUsed(worker.slotsUsed())
               .setRunning(worker.running());
+      Optional.ofNullable(readyQueues.policy().deadlines().get(worker.id().value()))
+          .ifPresent(
+              timeMs -> each.setDrainDeadline(Timestamps.fromMillis(timeMs + state.aheadMs())));
       readyQueues
           .worker(worker.id())
-          .ifPresent(
-              known ->
-                  each.addAllOsUsers(known.capabilities().users())
-                      .addAllResources(
-                          ResourceMessages.usage(known.used(), known.capacity().resources()))
-                      .setEnforcement(known.capacity().enforcement())
-                      .addAllProblems(known.capabilities().problems())
-                      .addAllReservedFor(readyQueues.quotas().access().reservedFor(known)));
+          .ifPresent(known ->
+              each.addAllOsUsers(known.capabilities().users())
+                  .addAllResources(
+                      ResourceMessages.usage(known.used(), known.capacity().resources()))
+                  .setEnforcement(known.capacity().enforcement())
+                  .addAllProblems(known.capabilities().problems())
+                  .addAllReservedFor(readyQueues.quotas().access().reservedFor(known)));
       worker.attempts().forEach(attempt -> each.addAttempts(attempt.toString()));
       worker.silentNs().ifPresent(silent -> each.setSilent(Durations.fromNanos(silent)));
     }
@@ -121,13 +126,12 @@ public final class ClusterDescription {
     ClusterInfo.Builder info = ClusterInfo.newBuilder();
     members
         .all()
-        .forEach(
-            member ->
-                info.addMembersBuilder()
-                    .setId(member.id())
-                    .setAddress(member.address())
-                    .setLeads(leader.filter(member.id()::equals).isPresent())
-                    .setVotes(members.voters().contains(member)));
+        .forEach(member ->
+            info.addMembersBuilder()
+                .setId(member.id())
+                .setAddress(member.address())
+                .setLeads(leader.filter(member.id()::equals).isPresent())
+                .setVotes(members.voters().contains(member)));
     return info;
   }
 

@@ -1,17 +1,22 @@
 package dev.signalbox.server.cluster;
 
 import dev.signalbox.core.attempt.AttemptCommand;
+import dev.signalbox.core.queue.Drains;
+import dev.signalbox.core.run.WorkerId;
 import dev.signalbox.server.raft.replica.Replica;
 import dev.signalbox.server.rpc.ServiceException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * Takes a stopping server out of service. Otherwise the leader would assign it tasks for a few more
  * seconds, and they would be lost without ever starting.
+ *
+ * @param grace how long to wait for the server's own tasks first, while it stays in service
  */
-public record SignOff(Cluster cluster, Replica replica) implements AutoCloseable {
+public record SignOff(Cluster cluster, Replica replica, Duration grace) implements AutoCloseable {
   /** Bounds the sign-off, because the other servers may be stopping too. */
   private static final Duration TIMEOUT = Duration.ofSeconds(6);
 
@@ -22,6 +27,9 @@ public record SignOff(Cluster cluster, Replica replica) implements AutoCloseable
 
   @Override
   public void close() {
+    if (grace.isPositive()) {
+      finishTasks();
+    }
     if (cluster.alone() || !cluster.hasLeader()) {
       return;
     }
@@ -33,9 +41,19 @@ public record SignOff(Cluster cluster, Replica replica) implements AutoCloseable
     }
   }
 
+  private void finishTasks() {
+    cluster.leases().stopTakingWork(false);
+    WorkerId own = new WorkerId(cluster.id());
+    long startNs = System.nanoTime();
+    while (replica.read(state -> Drains.isBusy(state, own))
+        && System.nanoTime() - startNs < grace.toNanos()) {
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_MS));
+    }
+  }
+
   private void run() {
     try {
-      cluster.leases().stopTakingWork();
+      cluster.leases().stopTakingWork(true);
       handOver();
       // Commits a no-op Raft entry and waits for it. Any entry that assigns a task to this server
       // precedes it, so hasTasks() below misses no task.

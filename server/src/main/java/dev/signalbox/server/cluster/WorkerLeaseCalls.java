@@ -8,6 +8,7 @@ import dev.signalbox.core.queue.Capacity;
 import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.WorkerId;
+import dev.signalbox.server.raft.leader.RenewalInterval;
 import dev.signalbox.server.raft.log.Group;
 import dev.signalbox.server.raft.replica.AttachedWorkers;
 import dev.signalbox.server.raft.replica.Replica;
@@ -15,6 +16,8 @@ import dev.signalbox.worker.background.Uncaught;
 import dev.signalbox.worker.posix.BootClock;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -26,11 +29,32 @@ public final class WorkerLeaseCalls {
   private static final Logger LOG = LoggerFactory.getLogger(WorkerLeaseCalls.class);
   private static final long TIMEOUT_MS = 2_000;
 
+  /** After this long without a request, another instance of a worker may replace it. */
+  private static final Duration OWNED = Duration.ofSeconds(5);
+
+  /** A separate worker. {@code instance} differs between copies of its data directory. */
+  public record Remote(QueueCommand.RegisterWorker worker, Build build, String instance) {}
+
+  /**
+   * The leader's answer.
+   *
+   * @param duplicate whether another instance of the worker has the lease
+   * @param lease its duration, counted from before the request; completes when this server has
+   *     applied the Raft log up to both the worker's and the leader's index
+   */
+  public record Renewal(boolean duplicate, CompletionStage<Optional<Duration>> lease) {}
+
+  private record Owner(String instance, long untilNs) {}
+
+  /** On the leader, the instance of each worker that has asked for a lease lately. */
+  private final Map<String, Owner> owners = new HashMap<>();
+
   private final Cluster.Self self;
   private final OtherServers others;
   private final Replica replica;
   private final Conditions conditions;
   private final Upgrades upgrades;
+  private volatile boolean ownStopping;
   private volatile boolean stopping;
 
   WorkerLeaseCalls(
@@ -55,43 +79,67 @@ public final class WorkerLeaseCalls {
       AttachedWorkers workers = replica.workers();
       Uncaught.watch(
           send(ownRequest(), 0)
-              .thenAccept(
-                  lease ->
-                      lease.ifPresent(
-                          length ->
-                              workers.extendLease(workers.own(), askedNs + length.toNanos()))));
+              .lease()
+              .thenAccept(lease ->
+                  lease.ifPresent(
+                      length -> workers.extendLease(workers.own(), askedNs + length.toNanos()))));
     }
   }
 
   RenewRequest ownRequest() {
     return request(self.worker(), self.build())
+        .setStopping(ownStopping)
         .putAllSettings(self.settings())
         .setUiUrl(self.uiUrl().get())
         .build();
   }
 
-  /** Notifies the leader. Synchronized, so that no earlier lease renewal arrives afterwards. */
-  synchronized void stopTakingWork() {
-    stopping = true;
+  /**
+   * Notifies the leader. Synchronized, so that no earlier lease renewal arrives afterwards.
+   *
+   * @param connectedToo whether the workers that are connected here also get no more tasks
+   */
+  synchronized void stopTakingWork(boolean connectedToo) {
+    ownStopping = true;
+    stopping = connectedToo;
     replica.leases().signOff(self.worker().worker());
     renewOwn();
   }
 
   /** Reports to the leader that a worker which was connected here has exited. May block. */
-  public void signOff(QueueCommand.RegisterWorker worker, Build build) {
-    var _ = send(request(worker, build).setStopping(true).build(), 0);
+  public void signOff(Remote worker) {
+    var _ = renew(worker, 0, true);
   }
 
   /**
    * Renews the lease of a worker that is connected to this server. May block.
    *
    * @param seen the index of the latest Raft entry whose effects the worker has received
-   * @return the lease's duration, counted from before this call; completes when this server has
-   *     applied the Raft log up to both {@code seen} and the leader's index
    */
-  public CompletionStage<Optional<Duration>> renew(
-      QueueCommand.RegisterWorker worker, Build build, long seen) {
-    return send(request(worker, build).build(), seen);
+  public Renewal renew(Remote remote, long seen, boolean leaving) {
+    RenewRequest.Builder request = request(remote.worker(), remote.build());
+    return send(
+        request.setInstance(remote.instance()).setStopping(stopping || leaving).build(), seen);
+  }
+
+  /** Workers of earlier releases name no instance. */
+  public static boolean differ(String instance, String other) {
+    return !instance.isEmpty() && !other.isEmpty() && !instance.equals(other);
+  }
+
+  private boolean isDuplicate(RenewRequest request) {
+    long nowNs = System.nanoTime();
+    Duration owned = OWNED.plus(RenewalInterval.slack(RenewalInterval.of(replica.state())));
+    synchronized (owners) {
+      Owner owner = owners.get(request.getWorker());
+      if (owner == null) {
+        owners.values().removeIf(each -> nowNs - each.untilNs() > 0);
+      } else if (differ(owner.instance(), request.getInstance()) && nowNs - owner.untilNs() <= 0) {
+        return true;
+      }
+      owners.put(request.getWorker(), new Owner(request.getInstance(), nowNs + owned.toNanos()));
+      return false;
+    }
   }
 
   private RenewRequest.Builder request(QueueCommand.RegisterWorker worker, Build build) {
@@ -102,11 +150,10 @@ public final class WorkerLeaseCalls {
         .addAllLabels(worker.labels())
         .setCapacity(ByteString.copyFrom(worker.capacity().toBytes()))
         .setRefusal(replica.commands().rejectionHere().orElse(""))
-        .setStopping(stopping)
         .setLacksRuns(!replica.history().isComplete());
   }
 
-  private CompletionStage<Optional<Duration>> send(RenewRequest renewal, long seen) {
+  private Renewal send(RenewRequest renewal, long seen) {
     RenewRequest.Builder request = renewal.toBuilder();
     Optional<Group.Member> leader = others.leader();
     RenewResponse response = RenewResponse.getDefaultInstance();
@@ -121,20 +168,27 @@ public final class WorkerLeaseCalls {
       }
     }
     Duration lease = Duration.ofMillis(response.getLeaseMs());
-    return lease.isZero()
-        ? CompletableFuture.completedStage(Optional.empty())
-        : replica
-            .awaitApplied(Math.max(seen, response.getIndex()), lease)
-            .thenApply(applied -> applied ? Optional.of(lease) : Optional.empty());
+    return new Renewal(
+        response.getDuplicate(),
+        lease.isZero()
+            ? CompletableFuture.completedStage(Optional.empty())
+            : replica
+                .awaitApplied(Math.max(seen, response.getIndex()), lease)
+                .thenApply(applied -> applied ? Optional.of(lease) : Optional.empty()));
   }
 
   /** Grants a lease once a quorum has confirmed this leader. Takes the state's lock. */
   CompletionStage<RenewResponse> grant(RenewRequest request) {
     request.getFetchedList().forEach(run -> replica.fetched(new RunId(run)));
+    if (isDuplicate(request)) {
+      return CompletableFuture.completedStage(
+          RenewResponse.newBuilder().setDuplicate(true).build());
+    }
     conditions.tell(request);
     WorkerId id = new WorkerId(request.getWorker());
+    boolean hasLeft = request.getStopping() && replica.state().worker(id).isEmpty();
     CompletionStage<Duration> lease =
-        upgrades.report(request.getWorker(), request.getBuild())
+        !hasLeft && upgrades.report(request.getWorker(), request.getBuild())
             ? replica
                 .leases()
                 .renew(
@@ -149,8 +203,7 @@ public final class WorkerLeaseCalls {
       replica.leases().signOff(id);
     }
     long index = replica.index();
-    return lease.thenApply(
-        granted ->
-            RenewResponse.newBuilder().setLeaseMs(granted.toMillis()).setIndex(index).build());
+    return lease.thenApply(granted ->
+        RenewResponse.newBuilder().setLeaseMs(granted.toMillis()).setIndex(index).build());
   }
 }

@@ -1,5 +1,7 @@
 package dev.signalbox.server.extension;
 
+import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.state.State;
 import dev.signalbox.server.cluster.OtherServers;
 import dev.signalbox.server.platform.ServerContext;
 import dev.signalbox.server.platform.config.ServerConfig;
@@ -8,11 +10,23 @@ import dev.signalbox.server.security.auth.AuthStore;
 import dev.signalbox.server.service.Services;
 import dev.signalbox.wire.doctor.Probes;
 import java.io.IOException;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /** Serves API calls. They pass the dispatcher, which authorizes, audits and measures them. */
 public interface ApiExtension {
-  /** The parts of the server that an extension may use. */
-  record Host(ServerContext context, OtherServers others, Services services, AuthStore auth) {}
+  /**
+   * The parts of the server that an extension may use.
+   *
+   * @param onDecided adds a listener for the commands that this server accepts as the leader. It is
+   *     called with the state's lock held, and must not block
+   */
+  record Host(
+      ServerContext context,
+      OtherServers others,
+      Services services,
+      AuthStore auth,
+      Consumer<BiConsumer<State, Decision.Accepted>> onDecided) {}
 
   interface Handlers {
     /** Called once, before the ports accept calls. */

@@ -396,7 +396,7 @@ public final class FakeReplica
     }
 
     @Override
-    public void drain(String id, boolean drained) {
+    public void drain(String id, boolean drained, Duration deadline) {
       throw unavailable();
     }
   }

@@ -15,7 +15,8 @@ class ResourceSimulationTest {
   @Test
   @Tag("slow")
   void noCapacityIsExceededAndNoTaskStarves() {
-    assertThat(Seeds.allPass(PLACEMENT, 0, 30)).contains("full worker", "cpus", "more memory");
+    assertThat(Seeds.allPass(PLACEMENT, 0, 30))
+        .contains("full worker", "cpus", "more memory", "stalled reservation");
   }
 
   @Test

@@ -155,12 +155,11 @@ public record AttemptOrder(
       return files;
     }
     Map<String, byte[]> assets = new TreeMap<>();
-    files.forEach(
-        (path, bytes) -> {
-          if (path.startsWith(ASSETS_PART + "/")) {
-            assets.put(path.substring(ASSETS_PART.length() + 1), bytes);
-          }
-        });
+    files.forEach((path, bytes) -> {
+      if (path.startsWith(ASSETS_PART + "/")) {
+        assets.put(path.substring(ASSETS_PART.length() + 1), bytes);
+      }
+    });
     return assets;
   }
 
@@ -211,19 +210,21 @@ public record AttemptOrder(
     env.put("SIGNALBOX_JOB", job);
     env.put("SIGNALBOX_TASK", key.task());
     env.put("SIGNALBOX_ATTEMPT_NUMBER", Integer.toString(key.number()));
+    if (task.get(TaskOption.IDENTITY).files().containsKey("AWS_WEB_IDENTITY_TOKEN_FILE")) {
+      env.put("AWS_ROLE_SESSION_NAME", Identity.sessionName(key.run().toString(), key.task()));
+    }
     Values.of(params)
         .texts()
-        .forEach(
-            (name, value) -> {
-              // Skip names with a dot: other tasks' outputs are passed only through task.env().
-              if (name.equals(ASSETS)) {
-                env.put(name, value);
-              } else if (ValueNames.isVariable(name)) {
-                env.put(VariableReferences.ENVIRONMENT + ValueNames.nameOfVariable(name), value);
-              } else if (!name.contains(".")) {
-                env.put("SIGNALBOX_PARAM_" + name, value);
-              }
-            });
+        .forEach((name, value) -> {
+          // Skip names with a dot: other tasks' outputs are passed only through task.env().
+          if (name.equals(ASSETS)) {
+            env.put(name, value);
+          } else if (ValueNames.isVariable(name)) {
+            env.put(VariableReferences.ENVIRONMENT + ValueNames.nameOfVariable(name), value);
+          } else if (!name.contains(".")) {
+            env.put("SIGNALBOX_PARAM_" + name, value);
+          }
+        });
     env.putAll(task.env());
     env.remove(Container.LOGIN_VARIABLE);
     return env;

@@ -76,9 +76,14 @@ public final class AttemptResources {
         : List.of(ids.split(",", -1));
   }
 
-  /** Limits CUDA to the attempt's GPUs. For compatibility, a task without resources sees all. */
+  /**
+   * Limits CUDA to the attempt's GPUs. A task without resources sees all, and one that requests no
+   * GPU can set the variable itself.
+   */
   public static Map<String, String> processVariables(TaskSpec task) {
-    return task.get(TaskOption.RESOURCES).isEmpty()
+    Resources asked = task.get(TaskOption.RESOURCES);
+    return asked.isEmpty()
+            || (asked.get(Resources.GPU) == 0 && task.env().containsKey(CUDA_DEVICES))
         ? Map.of()
         : Map.of(CUDA_DEVICES, String.join(",", gpus(task)));
   }

@@ -34,7 +34,7 @@ public final class Cgroups {
   private static final List<String> CONTROLLERS = List.of(MEMORY, PIDS, CPU);
 
   /** The key that stands for the v2 hierarchy in maps by controller name. */
-  private static final String UNIFIED = "";
+  static final String UNIFIED = "";
 
   /**
    * The child cgroup for Signalbox's own processes, because a v2 cgroup that delegates controllers
@@ -118,7 +118,7 @@ public final class Cgroups {
     }
   }
 
-  private static Map<String, Path> own() {
+  static Map<String, Path> own() {
     return directories(read(Path.of("/proc/self/cgroup")), read(Path.of("/proc/self/mountinfo")));
   }
 

@@ -7,6 +7,7 @@ import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.run.Adoption;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.Outcome;
+import dev.signalbox.core.run.Requeue;
 import dev.signalbox.worker.engine.AttemptListener;
 import dev.signalbox.worker.engine.Engine;
 import dev.signalbox.worker.engine.process.AttemptFiles;
@@ -40,6 +41,9 @@ final class AttemptCredentials {
   /** A token is renewed after a third of its lifetime, which leaves time for a failover. */
   private static final int RENEWALS_PER_LIFETIME = 3;
 
+  /** An attempt keeps its slot for this long while a secret store is unavailable. */
+  private static final long SLOT_KEPT_NS = 2_000_000_000;
+
   private static final String MASKS = "masks";
 
   private static final class Holder {
@@ -55,6 +59,8 @@ final class AttemptCredentials {
   private final AttemptFiles files;
   private final AttemptListener listener;
   private final Map<AttemptKey, Holder> holders = new ConcurrentHashMap<>();
+
+  private volatile long outageNs = System.nanoTime() - SLOT_KEPT_NS;
 
   AttemptCredentials(Credentials server, Path directory, AttemptListener listener) {
     this.server = server;
@@ -90,22 +96,40 @@ final class AttemptCredentials {
 
   private boolean awaitGrant(Held attempt, Holder holder) throws InterruptedException {
     AttemptKey key = attempt.key();
+    long startNs = System.nanoTime();
+    boolean slotless = Requeue.waitsForStore(attempt.run().liveAttempt(attempt.task()));
     for (Backoff backoff = newBackoff(); ; Thread.sleep(backoff.nextMs())) {
       Credentials.Result result = server.read(key, true);
       if (Thread.interrupted()) {
         throw new InterruptedException();
       }
       switch (result) {
-        case Credentials.Unavailable(String reason) -> listener.waiting(key, reason);
+        case Credentials.Unavailable(String reason) -> {
+          slotless |= Requeue.isStoreWait(reason) && isOutage(startNs);
+          // With its error code, the reason makes the cluster free the attempt's slot.
+          listener.waiting(
+              key, slotless ? reason : ErrorCode.SECRET_STORE_UNAVAILABLE.textOf(reason));
+        }
         case Credentials.Rejected(String message) -> {
           listener.ended(key, Outcome.failed(message));
           return false;
         }
         case Credentials.Granted granted -> {
-          return accept(attempt, holder, granted);
+          if (slotless) {
+            listener.ended(key, Requeue.outcome("its secret store is available again"));
+          }
+          return !slotless && accept(attempt, holder, granted);
         }
       }
     }
+  }
+
+  /** Whether this attempt has waited too long to keep its slot, or another one has just done so. */
+  private boolean isOutage(long startNs) {
+    long nowNs = System.nanoTime();
+    boolean outage = nowNs - startNs >= SLOT_KEPT_NS || nowNs - outageNs < SLOT_KEPT_NS;
+    outageNs = outage ? nowNs : outageNs;
+    return outage;
   }
 
   private boolean accept(Held attempt, Holder holder, Credentials.Granted granted) {
@@ -239,14 +263,13 @@ final class AttemptCredentials {
     Thread thread =
         Thread.ofVirtual()
             .name("credentials-" + key)
-            .unstarted(
-                () -> {
-                  try {
-                    work.run();
-                  } catch (InterruptedException e) {
-                    Thread.currentThread().interrupt();
-                  }
-                });
+            .unstarted(() -> {
+              try {
+                work.run();
+              } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+              }
+            });
     holder.thread = thread;
     thread.start();
   }

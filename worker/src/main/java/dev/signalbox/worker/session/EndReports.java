@@ -25,13 +25,19 @@ import java.util.List;
  * @param item the loop item to name in an error, if the run does not show it
  */
 record EndReports(
-    boolean resumable, boolean mayBeOld, FailureAdvice advice, OutputPlan plan, String item) {
+    boolean resumable,
+    boolean mayBeOld,
+    FailureAdvice advice,
+    OutputPlan plan,
+    String item,
+    HeapExhaustion heap) {
   private static final int ITEM_CHARS_MAX = 300;
 
   static final EndReports PLAIN =
-      new EndReports(false, false, FailureAdvice.NONE, OutputPlan.NONE, "");
+      new EndReports(false, false, FailureAdvice.NONE, OutputPlan.NONE, "", HeapExhaustion.NONE);
 
-  static EndReports forAttempt(WorkerPort.Held attempt, TaskSpec task) {
+  static EndReports forAttempt(
+      WorkerPort.Held attempt, TaskSpec task, WorkerContext.OutputFiles files) {
     boolean hidesItem =
         !attempt.run().taskSpec(attempt.task()).get(TaskOption.STORED_ITEM).isEmpty();
     return new EndReports(
@@ -39,12 +45,13 @@ record EndReports(
         attempt.rules().mayBeOld() && task.get(TaskOption.SENDS).isEmpty(),
         FailureAdvice.of(task),
         OutputPlan.in(attempt.environment()),
-        hidesItem ? task.env().getOrDefault(FanOut.VARIABLE, "") : "");
+        hidesItem ? task.env().getOrDefault(FanOut.VARIABLE, "") : "",
+        HeapExhaustion.of(attempt, task, files));
   }
 
   /** Builds the report, moving dataset updates and events out of the task outputs. */
   AttemptCommand.ReportEnded of(AttemptKey key, Outcome ended, long startedMs, double random) {
-    Outcome outcome = advice.addTo(ended);
+    Outcome outcome = advice.addTo(heap.markIn(ended));
     if (!item.isEmpty() && outcome.state() != AttemptState.SUCCEEDED) {
       outcome = outcome.withNote("item: " + Bounds.cut(item, ITEM_CHARS_MAX));
     }
@@ -95,11 +102,9 @@ record EndReports(
       outputs
           .filter(TaskEvent::isOutput)
           .texts()
-          .forEach(
-              (name, text) ->
-                  all.putText(
-                      name.replaceFirst("^(" + TaskEvent.OUTPUT + ")_0\\p{XDigit}{3,}$", "$1"),
-                      text));
+          .forEach((name, text) ->
+              all.putText(
+                  name.replaceFirst("^(" + TaskEvent.OUTPUT + ")_0\\p{XDigit}{3,}$", "$1"), text));
       return end.with(end.outcome().with(all.build()), end.datasets());
     }
   }

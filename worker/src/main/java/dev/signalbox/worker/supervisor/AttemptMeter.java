@@ -101,6 +101,14 @@ final class AttemptMeter {
     }
   }
 
+  void filledContainer(long heldBytes, long limitBytes) {
+    peakBytes = Math.max(peakBytes, heldBytes);
+    violation =
+        ErrorCode.EXEC_OUT_OF_MEMORY.message(
+            "out of memory: its worker's container was about to exceed %s, and this was its largest task; give its tasks resources.memory, or the container more memory"
+                .formatted(ByteSizes.text(limitBytes)));
+  }
+
   private String overMemoryLimit() {
     return ErrorCode.EXEC_OUT_OF_MEMORY.message(
         "out of memory: the task exceeded its limit of "
@@ -113,16 +121,6 @@ final class AttemptMeter {
         "the task exceeded its limit of "
             + limits.get(Resources.PROCESSES)
             + " processes and threads; start fewer, or raise resources.processes");
-  }
-
-  /**
-   * Whether a SQL task failed at DuckDB's own memory limit. That limit is below the task's, so
-   * there is no kernel OOM kill, and only the error message shows the cause.
-   */
-  private boolean hasSqlEngineRunOut(Outcome outcome) {
-    return limits.get(Resources.MEMORY) > 0
-        && ErrorCode.SQL_STATEMENT_FAILED.isCodeOf(outcome.message())
-        && outcome.message().contains("Out of Memory Error");
   }
 
   /** Takes the final sample of a reusable process, which stays alive for another attempt. */
@@ -152,12 +150,6 @@ final class AttemptMeter {
             && (outcome.state() == AttemptState.SUCCEEDED
                 || outcome.state() == AttemptState.FAILED);
     boolean outOfMemory = fails && ErrorCode.EXEC_OUT_OF_MEMORY.isCodeOf(violation);
-    if (!fails && hasSqlEngineRunOut(outcome)) {
-      String note =
-          "DuckDB gets a part of resources.memory, which is "
-              + ByteSizes.text(limits.get(Resources.MEMORY));
-      return outcome.withNote(note).withUsage(new Usage(bytes, cpuMs, true));
-    }
     return (fails ? Outcome.failed(violation) : outcome)
         .withUsage(new Usage(bytes, cpuMs, outOfMemory));
   }

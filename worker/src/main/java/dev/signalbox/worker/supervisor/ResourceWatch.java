@@ -2,6 +2,7 @@ package dev.signalbox.worker.supervisor;
 
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.worker.posix.Cgroup;
+import dev.signalbox.worker.posix.ContainerMemory;
 import dev.signalbox.worker.posix.ProcessKiller;
 import dev.signalbox.worker.posix.ProcessKiller.Family;
 import dev.signalbox.worker.posix.ProcessMeter;
@@ -11,6 +12,7 @@ import dev.signalbox.worker.supervisor.protocol.Message.Order;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,6 +50,7 @@ final class ResourceWatch {
   private final Timers timers;
   private final BlockingThreads blocking;
   private final Map<SupervisedAttempt, AttemptMeter> meters = new LinkedHashMap<>();
+  private final Optional<MemoryGuard> guard;
   private long scannedNs = System.nanoTime();
   private long scanTookNs;
   private long ownPeakBytes;
@@ -60,6 +63,9 @@ final class ResourceWatch {
     this.processes = new ProcessMeter(killer.table());
     this.timers = timers;
     this.blocking = blocking;
+    this.guard =
+        ContainerMemory.find()
+            .map(memory -> new MemoryGuard(memory, killer, timers, meters.values()));
   }
 
   void add(SupervisedAttempt attempt, Order order, @Nullable Cgroup cgroup) {
@@ -67,6 +73,7 @@ final class ResourceWatch {
         attempt,
         new AttemptMeter(processes, attempt.family, order.resources(), cgroup, attempt.uses > 1));
     tickIn(FIRST_MS);
+    guard.ifPresent(MemoryGuard::watch);
   }
 
   void runnerAnswered(SupervisedAttempt attempt) {
@@ -100,11 +107,10 @@ final class ResourceWatch {
   }
 
   private void remove(Cgroup cgroup, int tries) {
-    blocking.submit(
-        _ ->
-            cgroup.remove() || tries == 0
-                ? () -> {}
-                : () -> timers.after(LIMITED_MS, () -> remove(cgroup, tries - 1)));
+    blocking.submit(_ ->
+        cgroup.remove() || tries == 0
+            ? () -> {}
+            : () -> timers.after(LIMITED_MS, () -> remove(cgroup, tries - 1)));
   }
 
   private void tickIn(long delayMs) {

@@ -47,14 +47,14 @@ final class DatasetReportsTest {
     var end =
         end(
             """
-   signalbox_update=z, a
-   rows=3
-   signalbox_update=
-   signalbox_update:=null
-   signalbox_update=a
-   signalbox_update={"dataset":"b"},{"dataset":"c"}
-   signalbox_update:=[{"dataset": "a", "fields": {"n": 1, "s": "x"}, "window_start": "2026-01-01", "window_end": "2026-01-02"}]
-   """);
+            signalbox_update=z, a
+            rows=3
+            signalbox_update=
+            signalbox_update:=null
+            signalbox_update=a
+            signalbox_update={"dataset":"b"},{"dataset":"c"}
+            signalbox_update:=[{"dataset": "a", "fields": {"n": 1, "s": "x"}, "window_start": "2026-01-01", "window_end": "2026-01-02"}]
+            """);
     assertThat(end.outcome().values().texts()).containsOnlyKeys("rows");
     assertThat(end.datasets().updates())
         .extracting(Announcement::dataset)
@@ -72,17 +72,17 @@ final class DatasetReportsTest {
       delimiter = '|',
       textBlock =
           """
-  a b | is not a dataset name
-  team/a | its own namespace
-  {"dataset": | not valid JSON
-  {} | is missing
-  {"dataset": "a", "size": 1} | unknown key
-  {"dataset": "a", "rows": -1} | whole number
-  {"dataset": "a", "fields": [1]} | must be an object
-  {"dataset": "a", "window_start": "2026-01-01"} | is not a window
-  {"dataset": "a", "fields": {"x": "top/secret"}} | value of a secret
-  {"dataset": "a", "fields": {"x": ["t\\u006fp\\/secret"]}} | value of a secret
-  """)
+          a b | is not a dataset name
+          team/a | its own namespace
+          {"dataset": | not valid JSON
+          {} | is missing
+          {"dataset": "a", "size": 1} | unknown key
+          {"dataset": "a", "rows": -1} | whole number
+          {"dataset": "a", "fields": [1]} | must be an object
+          {"dataset": "a", "window_start": "2026-01-01"} | is not a window
+          {"dataset": "a", "fields": {"x": "top/secret"}} | value of a secret
+          {"dataset": "a", "fields": {"x": ["t\\u006fp\\/secret"]}} | value of a secret
+          """)
   void aBadAnnouncementFailsTheTask(String text, String problem) {
     var end = end("signalbox_update=good\nsignalbox_update=" + text);
     assertThat(end.outcome().state()).isEqualTo(AttemptState.FAILED);
@@ -101,11 +101,10 @@ final class DatasetReportsTest {
           public CompletableFuture<Decision> report(Command command) {
             return Entry.rejectionAt(FeatureLevel.L3, command)
                 .map(CompletableFuture::completedFuture)
-                .orElseGet(
-                    () -> {
-                      accepted.add((AttemptCommand.ReportEnded) command);
-                      return new CompletableFuture<>();
-                    });
+                .orElseGet(() -> {
+                  accepted.add((AttemptCommand.ReportEnded) command);
+                  return new CompletableFuture<>();
+                });
           }
 
           @Override
@@ -152,7 +151,8 @@ final class DatasetReportsTest {
     assertThat(EndReports.PLAIN.of(KEY, written, 0, 0).outcome().message())
         .contains("signalbox_event: it is not a JSON object");
     assertThat(
-            new EndReports(false, true, FailureAdvice.NONE, OutputPlan.NONE, "")
+            new EndReports(
+                    false, true, FailureAdvice.NONE, OutputPlan.NONE, "", HeapExhaustion.NONE)
                 .of(KEY, written, 0, 0)
                 .outcome()
                 .values()

@@ -1,6 +1,7 @@
 package dev.signalbox.cli.command.admin;
 
 import dev.signalbox.api.v1.ClusterInfo;
+import dev.signalbox.api.v1.DrainRequest;
 import dev.signalbox.api.v1.GetClusterRequest;
 import dev.signalbox.api.v1.RemoveServerRequest;
 import dev.signalbox.cli.session.ClientCommand;
@@ -15,10 +16,12 @@ import dev.signalbox.cli.text.Table;
 import dev.signalbox.cli.text.Table.Cell;
 import dev.signalbox.cli.text.Times;
 import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.text.Spans;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -27,14 +30,16 @@ import picocli.CommandLine.Parameters;
     name = "cluster",
     customSynopsis = {
       "signalbox cluster status [OPTIONS]",
-      "       signalbox cluster drain SERVER [--wait] [OPTIONS]",
+      "       signalbox cluster drain SERVER [--wait] [--deadline DURATION] [OPTIONS]",
       "       signalbox cluster undrain SERVER [OPTIONS]",
       "       signalbox cluster transfer-leader [SERVER] [OPTIONS]",
       "       signalbox cluster remove SERVER [OPTIONS]",
       "       signalbox cluster recover --data-dir DIR [--confirm]",
-      "       signalbox cluster upgrade status|finalize [OPTIONS]"
+      "       signalbox cluster upgrade status|finalize [OPTIONS]",
+      "       signalbox cluster export [OPTIONS]",
+      "       signalbox cluster plan|apply FILE [--prune] [OPTIONS]"
     },
-    description = {"Show the health of a cluster and maintain its servers.", ""},
+    description = {"Show the health of a cluster, and maintain its servers and settings.", ""},
     footer = {
       "",
       "Examples:",
@@ -42,7 +47,8 @@ import picocli.CommandLine.Parameters;
       "  signalbox cluster status --json | jq -e .survivesLoss    for monitoring",
       "  signalbox cluster drain npmb7s --wait                    before a reboot",
       "  signalbox cluster remove npmb7s                          after a permanent loss",
-      "  signalbox cluster upgrade finalize                       after a rolling upgrade"
+      "  signalbox cluster upgrade finalize                       after a rolling upgrade",
+      "  signalbox cluster export > cluster.yaml                  to keep in git"
     })
 public final class ClusterCommand extends ClientCommand {
   /** A server contacted within this time shows "now". Contacts occur many times a second. */
@@ -54,7 +60,17 @@ public final class ClusterCommand extends ClientCommand {
 
     Actions() {
       super(
-          List.of("status", "drain", "undrain", "transfer-leader", "remove", "recover", "upgrade"));
+          List.of(
+              "status",
+              "drain",
+              "undrain",
+              "transfer-leader",
+              "remove",
+              "recover",
+              "upgrade",
+              "export",
+              "plan",
+              "apply"));
     }
   }
 
@@ -73,7 +89,10 @@ public final class ClusterCommand extends ClientCommand {
         "  changes.",
         "upgrade status: show all versions, and what is left to do.",
         "upgrade finalize: raise the feature level. You cannot roll",
-        "  back afterwards."
+        "  back afterwards.",
+        "export: print the settings of namespaces and groups as a file.",
+        "plan: show what applying such a file would change.",
+        "apply: make all of those changes, or none."
       })
   private String action = "";
 
@@ -81,11 +100,23 @@ public final class ClusterCommand extends ClientCommand {
       index = "1",
       arity = "0..1",
       paramLabel = "SERVER",
-      description = "The id of a server. drain also accepts a worker id.")
+      description =
+          "The id of a server; for drain also of a worker. For plan and apply, a file, or - for stdin.")
   private String server = "";
 
   @Option(names = "--wait", description = "With drain, wait until the running tasks have finished.")
   private boolean wait;
+
+  @Option(
+      names = "--deadline",
+      paramLabel = "DURATION",
+      description = "With drain, stop the remaining tasks after this long. Their retries apply.")
+  private @Nullable String deadline;
+
+  @Option(
+      names = "--prune",
+      description = "With plan and apply, delete what the file does not list.")
+  private boolean prune;
 
   public ClusterCommand(ProcessContext context) {
     super(context);
@@ -93,8 +124,19 @@ public final class ClusterCommand extends ClientCommand {
 
   @Override
   public Integer call() {
-    if (wait && !action.equals("drain")) {
-      throw CliException.usage(ErrorCode.CLI_INVALID_VALUE, "--wait requires the action drain");
+    if ((wait || deadline != null) && !action.equals("drain")) {
+      throw CliException.usage(
+          ErrorCode.CLI_INVALID_VALUE,
+          (wait ? "--wait" : "--deadline") + " requires the action drain");
+    }
+    if (action.equals("plan") || action.equals("apply")) {
+      return new ClusterFiles(context, target).change(action.equals("apply"), server, prune);
+    }
+    if (prune) {
+      throw CliException.usage(ErrorCode.CLI_INVALID_VALUE, "--prune requires plan or apply");
+    }
+    if (action.equals("export") && server.isEmpty()) {
+      return new ClusterFiles(context, target).export();
     }
     if (action.equals("upgrade")) {
       return new ClusterUpgrade(context, target).run(server);
@@ -132,9 +174,10 @@ public final class ClusterCommand extends ClientCommand {
           "recover is part of the server's program; run it with: signalbox cluster"
               + " recover --data-dir DIR");
     }
-    if (action.equals("status") && !server.isEmpty()) {
+    if (List.of("status", "export").contains(action) && !server.isEmpty()) {
       throw CliException.usage(
-          ErrorCode.CLI_INVALID_VALUE, "unexpected argument \"" + server + "\" for cluster status");
+          ErrorCode.CLI_INVALID_VALUE,
+          "unexpected argument \"" + server + "\" for cluster " + action);
     }
     if (server.isEmpty() && (action.equals("remove") || action.endsWith("drain"))) {
       throw CliException.usage(
@@ -146,7 +189,7 @@ public final class ClusterCommand extends ClientCommand {
   private ClusterInfo perform(Session session) {
     ClusterMaintenance maintenance = new ClusterMaintenance(session);
     return switch (action) {
-      case "drain" -> maintenance.drain(server, wait);
+      case "drain" -> maintenance.drain(drainRequest(), wait);
       case "undrain" -> maintenance.undrain(server);
       case "transfer-leader" -> maintenance.transferLeader(server);
       case "remove" ->
@@ -154,6 +197,17 @@ public final class ClusterCommand extends ClientCommand {
               stub -> stub.removeServer(RemoveServerRequest.newBuilder().setId(server).build()));
       default -> session.call(stub -> stub.getCluster(GetClusterRequest.getDefaultInstance()));
     };
+  }
+
+  private DrainRequest drainRequest() {
+    DrainRequest.Builder request = DrainRequest.newBuilder().setId(server);
+    String text = deadline;
+    if (text != null) {
+      long ms =
+          Spans.parse(text).orElseThrow(() -> CliException.invalid("--deadline", text, Spans.FORM));
+      request.getDeadlineBuilder().setSeconds(ms / 1_000).setNanos((int) (ms % 1_000) * 1_000_000);
+    }
+    return request.build();
   }
 
   private String text(ClusterInfo info) {

@@ -13,8 +13,8 @@ import java.util.concurrent.locks.LockSupport;
 record ClusterMaintenance(Session session) {
   private static final long POLL_NS = 500_000_000;
 
-  ClusterInfo drain(String id, boolean wait) {
-    DrainRequest request = DrainRequest.newBuilder().setId(id).build();
+  ClusterInfo drain(DrainRequest request, boolean wait) {
+    String id = request.getId();
     ClusterInfo info = session.of(MaintenanceGrpc::newBlockingStub, stub -> stub.drain(request));
     int shown = 0;
     // Without a leader, the responding server's count of running tasks may be too low.
@@ -37,7 +37,7 @@ record ClusterMaintenance(Session session) {
   static int running(ClusterInfo info, String id) {
     return info.getWorkersList().stream()
         .filter(worker -> worker.getId().equals(id))
-        .mapToInt(ClusterInfo.Worker::getRunning)
+        .mapToInt(worker -> worker.hasSlotsUsed() ? worker.getSlotsUsed() : worker.getRunning())
         .sum();
   }
 

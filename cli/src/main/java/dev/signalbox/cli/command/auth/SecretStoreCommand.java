@@ -51,6 +51,12 @@ public final class SecretStoreCommand extends CommandGroup {
             "Vault's address. For AWS, an endpoint in place of those of STS and Secrets Manager.")
     String address = "";
 
+    @Option(
+        names = "--sts-address",
+        paramLabel = "URL",
+        description = "For AWS, the endpoint of STS, if it differs from --address.")
+    String stsAddress = "";
+
     @Option(names = "--region", paramLabel = "REGION", description = "The AWS region.")
     String region = "";
 
@@ -105,6 +111,7 @@ public final class SecretStoreCommand extends CommandGroup {
             .setRole(settings.role)
             .setAddress(settings.address)
             .setRegion(settings.region)
+            .setStsAddress(settings.stsAddress)
             .setAudience(settings.audience)
             .setAuthMount(settings.authMount)
             .setVaultNamespace(settings.vaultNamespace)

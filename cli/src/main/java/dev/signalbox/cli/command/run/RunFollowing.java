@@ -8,7 +8,6 @@ import dev.signalbox.api.v1.TaskSpec;
 import dev.signalbox.cli.follow.FollowView;
 import dev.signalbox.cli.follow.Follower;
 import dev.signalbox.cli.follow.TextView;
-import dev.signalbox.cli.session.Interrupts;
 import dev.signalbox.cli.session.Outcomes;
 import dev.signalbox.cli.session.ProcessContext;
 import dev.signalbox.cli.session.Session;
@@ -18,6 +17,7 @@ import dev.signalbox.cli.terminal.ExitCode;
 import dev.signalbox.cli.terminal.Terminal;
 import dev.signalbox.cli.text.Times;
 import dev.signalbox.core.run.InputPart;
+import dev.signalbox.wire.Interrupts;
 import java.io.IOException;
 import java.time.Duration;
 
@@ -131,12 +131,11 @@ final class RunFollowing implements InterruptPolicy.Actions {
     Thread.ofPlatform()
         .daemon()
         .name("leave")
-        .start(
-            () -> {
-              if (slept(time) && latestExitRequest() == mine) {
-                leave();
-              }
-            });
+        .start(() -> {
+          if (slept(time) && latestExitRequest() == mine) {
+            leave();
+          }
+        });
   }
 
   private synchronized long nextExitRequest() {
@@ -161,11 +160,10 @@ final class RunFollowing implements InterruptPolicy.Actions {
     Thread closing =
         Thread.ofPlatform()
             .daemon()
-            .start(
-                () -> {
-                  view.close();
-                  flush(context.terminal());
-                });
+            .start(() -> {
+              view.close();
+              flush(context.terminal());
+            });
     try {
       closing.join(500);
     } catch (InterruptedException e) {

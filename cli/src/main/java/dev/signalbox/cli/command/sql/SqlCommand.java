@@ -2,7 +2,6 @@ package dev.signalbox.cli.command.sql;
 
 import dev.signalbox.cli.follow.ResultShape;
 import dev.signalbox.cli.session.ClientCommand;
-import dev.signalbox.cli.session.Interrupts;
 import dev.signalbox.cli.session.NamespaceOption;
 import dev.signalbox.cli.session.Outcomes;
 import dev.signalbox.cli.session.OutputOptions;
@@ -16,6 +15,7 @@ import dev.signalbox.cli.terminal.TtyCheck;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Datasource;
 import dev.signalbox.sql.split.Dialect;
+import dev.signalbox.wire.Interrupts;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
@@ -143,11 +143,10 @@ public final class SqlCommand extends ClientCommand {
 
   private static int once(SqlRuns runs, String program) {
     boolean[] interrupted = new boolean[1];
-    Interrupts.onInterrupt(
-        () -> {
-          interrupted[0] = true;
-          runs.cancel();
-        });
+    Interrupts.onInterrupt(() -> {
+      interrupted[0] = true;
+      runs.cancel();
+    });
     int code = Outcomes.exitCode(runs.status(program));
     return interrupted[0] ? ExitCode.INTERRUPTED : code;
   }
@@ -185,10 +184,9 @@ public final class SqlCommand extends ClientCommand {
     String name = dialect;
     if (name != null) {
       return Dialect.named(name)
-          .orElseThrow(
-              () ->
-                  CliException.invalid(
-                      "--dialect", name, "one of " + String.join(", ", Dialect.labels())));
+          .orElseThrow(() ->
+              CliException.invalid(
+                  "--dialect", name, "one of " + String.join(", ", Dialect.labels())));
     }
     if (datasource.equals(Datasource.DEFAULT)) {
       return Dialect.DUCKDB;

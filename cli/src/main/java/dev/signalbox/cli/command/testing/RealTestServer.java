@@ -28,7 +28,6 @@ import dev.signalbox.cli.command.run.RunFiles;
 import dev.signalbox.cli.pipeline.JobTestServer;
 import dev.signalbox.cli.pipeline.ObservedRun;
 import dev.signalbox.cli.pipeline.TestEnvironment;
-import dev.signalbox.cli.session.Interrupts;
 import dev.signalbox.cli.session.ProcessContext;
 import dev.signalbox.cli.session.Session;
 import dev.signalbox.cli.session.TargetOptions;
@@ -53,6 +52,7 @@ import dev.signalbox.core.run.TaskState;
 import dev.signalbox.core.text.Spans;
 import dev.signalbox.jobfile.testing.JobTest.End;
 import dev.signalbox.jobfile.testing.ServerPlan;
+import dev.signalbox.wire.Interrupts;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -130,24 +130,22 @@ final class RealTestServer implements JobTestServer {
   private void set(Session session, TestEnvironment values) {
     values
         .variables()
-        .forEach(
-            (name, text) ->
-                session.call(VariableServiceGrpc.getSetMethod(), value(name, expand(text))));
+        .forEach((name, text) ->
+            session.call(VariableServiceGrpc.getSetMethod(), value(name, expand(text))));
     values
         .secrets()
         .forEach((name, text) -> session.call(SecretServiceGrpc.getSetMethod(), value(name, text)));
     values
         .datasources()
-        .forEach(
-            (name, source) ->
-                session.call(
-                    DataSourceServiceGrpc.getSetDataSourceMethod(),
-                    SetDataSourceRequest.newBuilder()
-                        .setName(name)
-                        .setUrl(absolute(expand(source.url())))
-                        .setUser(source.user())
-                        .setPasswordSecret(source.passwordSecret())
-                        .build()));
+        .forEach((name, source) ->
+            session.call(
+                DataSourceServiceGrpc.getSetDataSourceMethod(),
+                SetDataSourceRequest.newBuilder()
+                    .setName(name)
+                    .setUrl(absolute(expand(source.url())))
+                    .setUser(source.user())
+                    .setPasswordSecret(source.passwordSecret())
+                    .build()));
   }
 
   @Override
@@ -340,11 +338,10 @@ final class RealTestServer implements JobTestServer {
             .putAllInputs(end.values())
             .build();
     try (Session session = Session.openQuietly(context, target)) {
-      session.call(
-          stub ->
-              end.outcome().state() == AttemptState.SUCCEEDED
-                  ? stub.approve(answer)
-                  : stub.reject(answer));
+      session.call(stub ->
+          end.outcome().state() == AttemptState.SUCCEEDED
+              ? stub.approve(answer)
+              : stub.reject(answer));
     } catch (CliException e) {
       throw e.exitCode() == ExitCode.USAGE
           ? new IllegalArgumentException("task " + task + ": " + e.line(), e)
@@ -360,9 +357,8 @@ final class RealTestServer implements JobTestServer {
       states.put(task.getName(), task.getState());
       values.put(task.getName(), task.getValuesMap());
       task.getAttemptsList()
-          .forEach(
-              attempt ->
-                  starts.add(Map.entry(Times.instant(attempt.getCreateTime()), task.getName())));
+          .forEach(attempt ->
+              starts.add(Map.entry(Times.instant(attempt.getCreateTime()), task.getName())));
     }
     List<String> order =
         starts.stream().sorted(Map.Entry.comparingByKey()).map(Map.Entry::getValue).toList();

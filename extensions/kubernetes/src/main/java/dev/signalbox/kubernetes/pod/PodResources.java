@@ -7,6 +7,7 @@ import dev.signalbox.worker.engine.AttemptResources;
 import io.fabric8.kubernetes.api.model.ContainerBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Quantity;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -26,17 +27,24 @@ final class PodResources {
     Map<String, Quantity> limits = new TreeMap<>();
     Map<String, Quantity> requests = new TreeMap<>();
     all.amounts()
-        .forEach(
-            (name, amount) -> {
-              var quantity = new Quantity(amount + (name.equals(Resources.CPUS) ? "m" : ""));
-              limits.put(inKubernetes(name), quantity);
-              if (asked.get(name) > 0) {
-                requests.put(inKubernetes(name), quantity);
-              }
-            });
+        .forEach((name, amount) -> {
+          if (!isKnownToKubernetes(inKubernetes(name))) {
+            return;
+          }
+          var quantity = new Quantity(amount + (name.equals(Resources.CPUS) ? "m" : ""));
+          limits.put(inKubernetes(name), quantity);
+          if (asked.get(name) > 0) {
+            requests.put(inKubernetes(name), quantity);
+          }
+        });
     if (!limits.isEmpty()) {
       main.editOrNewResources().addToLimits(limits).addToRequests(requests).endResources();
     }
+  }
+
+  /** Kubernetes rejects other names. They count only against the namespace's quota. */
+  private static boolean isKnownToKubernetes(String name) {
+    return name.contains("/") || List.of("cpu", MEMORY, Resources.STORAGE).contains(name);
   }
 
   private static String inKubernetes(String name) {

@@ -49,6 +49,12 @@ public final class IdentityKeys {
                   "text", Identity::isGoogleServiceAccount, "a service account's email address"),
               "The service account to impersonate. Without it, the task acts as its own principal.")
           .from(Identity::googleServiceAccount);
+  private static final Key<Identity, String> GOOGLE_PROJECT =
+      TABLE.key(
+          "google-project",
+          ID,
+          "The id of the project that Google's libraries and `gcloud` use by default, as for BigQuery jobs.");
+
   private static final Key<Identity, Map<String, String>> FILES =
       TABLE
           .key(
@@ -65,11 +71,10 @@ public final class IdentityKeys {
             "identity",
             Type.anyOf(Type.STRING, TABLE.type()),
             "[Identity tokens](../guides/identity.md) for the task: an audience, whose token is in the file `$SIGNALBOX_IDENTITY_FILE`, or a [map](#identity).")
-        .from(
-            task ->
-                task.get(TaskOption.IDENTITY).isNone()
-                    ? null
-                    : TABLE.write(task.get(TaskOption.IDENTITY)));
+        .from(task ->
+            task.get(TaskOption.IDENTITY).isNone()
+                ? null
+                : TABLE.write(task.get(TaskOption.IDENTITY)));
   }
 
   /** Reads {@code identity}, and adds the AWS and Azure SDK variables to {@code env}. */
@@ -89,6 +94,10 @@ public final class IdentityKeys {
     if (AWS_ROLE.isIn(map)) {
       env.put("AWS_ROLE_ARN", AWS_ROLE.get(map));
       files.putIfAbsent("AWS_WEB_IDENTITY_TOKEN_FILE", "sts.amazonaws.com");
+    }
+    if (GOOGLE_PROJECT.isIn(map)) {
+      env.put("GOOGLE_CLOUD_PROJECT", GOOGLE_PROJECT.get(map));
+      env.put("CLOUDSDK_CORE_PROJECT", GOOGLE_PROJECT.get(map));
     }
     if (AZURE_TENANT.isIn(map) != AZURE_CLIENT.isIn(map)) {
       task.report(key, ErrorCode.JOB_INVALID_VALUE, "needs both azure-tenant and azure-client");

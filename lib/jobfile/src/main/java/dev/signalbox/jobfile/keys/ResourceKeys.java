@@ -65,7 +65,7 @@ final class ResourceKeys {
             oneOrMore(
                 label -> Bounds.isLabel(label.text()),
                 "worker labels, such as gpu or [gpu, disk=ssd]"),
-            "The labels that a [worker](../operations/cluster.md#workers) must all have to run the task: `gpu`, or `[gpu, disk=ssd]`.")
+            "The labels that a [worker](../operations/workers.md) must all have to run the task: `gpu`, or `[gpu, disk=ssd]`.")
         .maps(TaskSpec::runsOn, (task, labels) -> task.withRunsOn(labels.toArray(String[]::new)));
   }
 

@@ -4,9 +4,11 @@ import dev.signalbox.api.v1.Check;
 import dev.signalbox.core.auth.ApiToken;
 import dev.signalbox.core.auth.AuthState;
 import dev.signalbox.core.auth.NodeIdentity;
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.openlineage.LineageOutbox;
 import dev.signalbox.core.queue.Shortages;
 import dev.signalbox.core.registry.RegisteredJob;
+import dev.signalbox.core.run.Requeue;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.state.State;
 import dev.signalbox.jobfile.schedule.ScheduleTimes;
@@ -29,6 +31,7 @@ final class StateChecks {
   static List<Check> judge(State state, Duration certificateLifetime, Instant now) {
     List<Check> checks = new ArrayList<>();
     checks.add(placement(state));
+    secretStores(state).ifPresent(checks::add);
     calendars(state, now.toEpochMilli()).ifPresent(checks::add);
 
     AuthState auth = state.auth();
@@ -76,6 +79,24 @@ final class StateChecks {
         : Checks.ok("openlineage", text);
   }
 
+  private static Optional<Check> secretStores(State state) {
+    List<String> reasons =
+        state.runs().values().stream()
+            .flatMap(run -> run.tasks().stream())
+            .flatMap(task -> task.live().filter(Requeue::waitsForStore).stream())
+            .map(attempt -> ErrorCode.SECRET_STORE_UNAVAILABLE.textOf(attempt.message()))
+            .toList();
+    return reasons.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            Checks.warning(
+                "secret-stores",
+                Checks.some(reasons.stream().distinct().toList())
+                    + "; waiting for it: "
+                    + Checks.count(reasons.size(), "task"),
+                "Unseal or repair the store. The tasks then start by themselves."));
+  }
+
   private static Check placement(State state) {
     var shortages = new Shortages(state.readyQueues());
     int waiting = 0;
@@ -110,13 +131,10 @@ final class StateChecks {
         active.stream()
             .filter(token -> !lasting.contains(token.holder().name()))
             .sorted(Comparator.comparingLong(ApiToken::expiresMs))
-            .map(
-                token ->
-                    "%s (%s) in %s"
-                        .formatted(
-                            token.holder().name(),
-                            token.id(),
-                            Checks.span(token.expiresMs() - nowMs)))
+            .map(token ->
+                "%s (%s) in %s"
+                    .formatted(
+                        token.holder().name(), token.id(), Checks.span(token.expiresMs() - nowMs)))
             .toList();
     return ending.isEmpty()
         ? Checks.ok("tokens", Checks.count(active.size(), "API token") + ", none about to expire")
@@ -136,15 +154,14 @@ final class StateChecks {
     return nodes.stream()
         .filter(node -> node.expiresMs() > 0 && !node.revoked())
         .min(Comparator.comparingLong(NodeIdentity::expiresMs))
-        .map(
-            first ->
-                CertificateChecks.validity(
-                    "the oldest certificate of a worker, that of " + first.id() + ",",
-                    new CertificateChecks.Period(
-                        Instant.MIN,
-                        Instant.ofEpochMilli(first.expiresMs()),
-                        CertificateChecks.notice(lifetime)),
-                    now,
-                    "A connected worker should have renewed it. Check that worker's clock and log."));
+        .map(first ->
+            CertificateChecks.validity(
+                "the oldest certificate of a worker, that of " + first.id() + ",",
+                new CertificateChecks.Period(
+                    Instant.MIN,
+                    Instant.ofEpochMilli(first.expiresMs()),
+                    CertificateChecks.notice(lifetime)),
+                now,
+                "A connected worker should have renewed it. Check that worker's clock and log."));
   }
 }

@@ -4,6 +4,7 @@ import dev.signalbox.api.v1.ResourceUsage;
 import dev.signalbox.core.budget.StateBudget;
 import dev.signalbox.core.budget.StateKind;
 import dev.signalbox.core.job.Resources;
+import dev.signalbox.core.queue.Backlog;
 import dev.signalbox.core.queue.Quotas;
 import dev.signalbox.core.queue.WorkerSlots;
 import dev.signalbox.core.state.State;
@@ -12,10 +13,12 @@ import dev.signalbox.wire.ResourceMessages;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 
 /** Metrics for the replicated state's size budget, and for worker and namespace resources. */
 final class CapacityMetrics {
   private static final String NAMESPACE = "namespace_name";
+  private static final String RUNS_ON = "runs_on";
   private static final String RESOURCE = "resource";
 
   private CapacityMetrics() {}
@@ -36,6 +39,22 @@ final class CapacityMetrics {
       taken.add(each.getUsed(), RESOURCE, each.getName());
     }
     quotas(scrape, quotas);
+  }
+
+  static void backlog(Scrape scrape, SortedMap<String, Backlog> all) {
+    var waiting = scrape.gauges("signalbox_waiting_tasks", "Tasks that wait only for a worker.");
+    var running = scrape.gauges("signalbox_running_tasks", "Tasks that hold a slot.");
+    var requested = scrape.gauges("signalbox_waiting_resources", "What the waiting tasks request.");
+    int shown = Math.min(all.size(), scrape.room() / 8 / (Resources.NAMES_MAX + 2));
+    for (var entry : all.entrySet().stream().limit(shown).toList()) {
+      Backlog backlog = entry.getValue();
+      waiting.add(backlog.waiting(), RUNS_ON, entry.getKey());
+      running.add(backlog.running(), RUNS_ON, entry.getKey());
+      for (ResourceUsage each : ResourceMessages.usage(backlog.requested(), Resources.NONE)) {
+        requested.add(each.getUsed(), RUNS_ON, entry.getKey(), RESOURCE, each.getName());
+      }
+    }
+    scrape.omitted("runs_on", all.size() - shown);
   }
 
   private static void quotas(Scrape scrape, List<Quotas.Usage> all) {

@@ -1,6 +1,7 @@
 package dev.signalbox.server.ops.metrics;
 
 import dev.signalbox.api.v1.Pool;
+import dev.signalbox.core.queue.Backlog;
 import dev.signalbox.core.queue.QueueCounts;
 import dev.signalbox.core.queue.RunQueue;
 import dev.signalbox.core.run.Run;
@@ -39,6 +40,7 @@ public record StateMetrics(Reader replica, LongSupplier wallClockMs) {
     workers(scrape);
     queues(scrape, state, nowMs);
     pools(scrape);
+    CapacityMetrics.backlog(scrape, replica.read(Backlog::of));
     var quotas = replica.read(now -> now.readyQueues().quotas().all());
     NamespaceMetrics.collect(scrape, quotas);
     CapacityMetrics.collect(scrape, state, quotas);
@@ -48,13 +50,12 @@ public record StateMetrics(Reader replica, LongSupplier wallClockMs) {
 
   private static List<Worker> workersOf(State state) {
     return state.workers().stream()
-        .map(
-            worker ->
-                new Worker(
-                    worker.id().value(),
-                    worker.slots(),
-                    worker.taken(),
-                    state.readyQueues().policy().isDrained(worker.id())))
+        .map(worker ->
+            new Worker(
+                worker.id().value(),
+                worker.slots(),
+                worker.taken(),
+                state.readyQueues().policy().isDrained(worker.id())))
         .toList();
   }
 

@@ -50,6 +50,7 @@ public record ServerConfig(
     SortedMap<String, DataSourceConfig> dataSources,
     SortedMap<String, AlertConfig> alerts,
     OpenLineageConfig openLineage,
+    OtelConfig otel,
     S3Config s3,
     ArchiveConfig archive,
     boolean fake,
@@ -121,6 +122,7 @@ public record ServerConfig(
    * @param envPass names of the server's environment variables that attempts see
    * @param resources the amounts that replace or add to those that the worker detects
    * @param warmPython how long an idle warm interpreter stays; zero for none
+   * @param shutdownGrace how long a shutdown waits for tasks; empty for the program's default
    */
   public record WorkerConfig(
       int slots,
@@ -129,7 +131,8 @@ public record ServerConfig(
       Optional<DockerHost> docker,
       Optional<KubernetesConfig> kubernetes,
       Map<String, Long> resources,
-      Duration warmPython) {
+      Duration warmPython,
+      Optional<Duration> shutdownGrace) {
     public WorkerConfig {
       labels = List.copyOf(labels);
       envPass = List.copyOf(envPass);
@@ -181,6 +184,7 @@ public record ServerConfig(
         dataSources(settings),
         AlertConfig.from(settings),
         OpenLineageConfig.from(settings),
+        OtelConfig.from(settings),
         s3,
         ArchiveConfig.from(settings, s3),
         settings.one("fake", "false", ServerConfig::yesOrNo),
@@ -243,7 +247,14 @@ public record ServerConfig(
         docker(settings, trusted),
         kubernetes(settings),
         ResourceSettings.from(settings),
-        settings.one("worker.warm-python", "5m", duration(Duration.ZERO, Duration.ofHours(1))));
+        settings.one("worker.warm-python", "5m", duration(Duration.ZERO, Duration.ofHours(1))),
+        settings.one(
+            "worker.shutdown-grace",
+            "auto",
+            text ->
+                text.equals("auto")
+                    ? Optional.empty()
+                    : Optional.of(duration(Duration.ZERO, Duration.ofDays(7)).apply(text))));
   }
 
   private static Optional<KubernetesConfig> kubernetes(Settings settings) {

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -40,7 +41,8 @@ public final class SystemdService {
           ErrorCode.UPGRADE_LEVEL_UNKNOWN,
           ErrorCode.UPGRADE_REPLAY_DIFFERS,
           ErrorCode.UPGRADE_LEVEL_UNSUPPORTED,
-          ErrorCode.WORKER_WRONG_DATA_DIR);
+          ErrorCode.WORKER_WRONG_DATA_DIR,
+          ErrorCode.WORKER_DUPLICATE);
 
   private static final long ROUND_MS = 1_000;
   private static final String EXTEND_TIMEOUT = "EXTEND_TIMEOUT_USEC=60000000\n";
@@ -54,6 +56,7 @@ public final class SystemdService {
   private final boolean active;
   private final Consumer<String> socket;
   private Supplier<String> status = () -> "Starting";
+  private @Nullable Supplier<String> finishing;
   private String reportedStatus = "";
   private Phase phase = Phase.STARTING;
 
@@ -101,6 +104,8 @@ public final class SystemdService {
   synchronized void report() {
     if (phase == Phase.STARTING) {
       send(EXTEND_TIMEOUT, status.get());
+    } else if (finishing != null) {
+      send(EXTEND_TIMEOUT, finishing.get());
     } else if (phase == Phase.READY && !status.get().equals(reportedStatus)) {
       send("", status.get());
     }
@@ -111,6 +116,12 @@ public final class SystemdService {
       phase = Phase.READY;
       send("READY=1\n", status.get());
     }
+  }
+
+  /** Reports a shutdown that waits for tasks, and extends the stop timeout until the exit. */
+  public synchronized void finishing(Supplier<String> source) {
+    stopping(source.get());
+    finishing = source;
   }
 
   synchronized void stopping(String reason) {

@@ -16,10 +16,12 @@ import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.InputPart;
 import dev.signalbox.core.run.InputTaken;
 import dev.signalbox.core.run.OutputPlan;
+import dev.signalbox.core.run.Requeue;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunReport;
 import dev.signalbox.core.run.TaskRef;
+import dev.signalbox.core.run.TraceContext;
 import dev.signalbox.core.run.WorkerId;
 import dev.signalbox.core.state.State;
 import dev.signalbox.jobfile.ListedAssets;
@@ -39,11 +41,21 @@ import org.jspecify.annotations.Nullable;
  * connected one. Guarded by the replica's lock.
  */
 public final class AttachedWorker {
+  private static final String ATTEMPT_NUMBER = "SIGNALBOX_ATTEMPT_NUMBER";
+
+  /**
+   * What tasks can refer to outside the cluster.
+   *
+   * @param webUi its URL, which ends with a slash; read under the replica's lock
+   * @param tracing whether the spans of attempts are exported
+   */
+  public record Links(Supplier<String> webUi, boolean tracing) {}
+
   private final WorkerId id;
   private final WorkerPort port;
   private final LongSupplier nanos;
   private final Consumer<WorkerPort.Held> handedOver;
-  private final Supplier<String> uiUrl;
+  private final Supplier<Links> links;
   private final ListedAssets listedAssets = new ListedAssets();
   private boolean begun;
 
@@ -58,8 +70,8 @@ public final class AttachedWorker {
       WorkerPort port,
       LongSupplier nanos,
       Consumer<WorkerPort.Held> handedOver,
-      Supplier<String> uiUrl) {
-    this.uiUrl = uiUrl;
+      Supplier<Links> links) {
+    this.links = links;
     this.handedOver = handedOver;
     this.id = id;
     this.port = port;
@@ -175,15 +187,30 @@ public final class AttachedWorker {
         spec.action() instanceof Action.Program
             && !(spec.action() instanceof Action.Database)
             && spec.container().isNone();
-    String ui = isProcess ? uiUrl.get() : "";
+    String ui = isProcess ? links.get().webUi().get() : "";
     if (!ui.isEmpty()) {
       environment.put("SIGNALBOX_RUN_URL", ui + "runs/" + run.id());
     }
     if (RunReport.mayReadUrl(run, task)) {
-      environment.put(RunReport.UI_VARIABLE, uiUrl.get());
+      environment.put(RunReport.UI_VARIABLE, links.get().webUi().get());
     }
     if (state.level().has(Feature.LARGE_LISTS)) {
       environment.put(OutputPlan.VARIABLE, OutputPlan.of(run, task).encode());
+    }
+    boolean takesVariables =
+        spec.action() instanceof Action.Program && !(spec.action() instanceof Action.Database);
+    if (takesVariables && !spec.env().containsKey(TraceContext.VARIABLE)) {
+      // Without exported spans, those of the task would lack their parent.
+      (links.get().tracing()
+              ? Optional.of(TraceContext.of(run, run.liveAttempt(task)))
+              : TraceContext.parentOf(run))
+          .ifPresent(context -> environment.put(TraceContext.VARIABLE, context.toString()));
+    }
+    long number = Requeue.programNumber(run.task(task));
+    if (number != run.task(task).attempts().size()
+        && takesVariables
+        && !spec.env().containsKey(ATTEMPT_NUMBER)) {
+      environment.put(ATTEMPT_NUMBER, Long.toString(number));
     }
     JobRules rules = state.levels().rulesOf(spec);
     if (rules != JobRules.UNSET) {
@@ -196,12 +223,11 @@ public final class AttachedWorker {
   private Optional<WorkerPort.Held> assigned(AttemptKey key, int task, State state) {
     return state
         .run(key.run())
-        .filter(
-            run ->
-                run.task(task)
-                    .live()
-                    .filter(a -> a.fence() == key.fence() && a.state() == AttemptState.ASSIGNED)
-                    .isPresent())
+        .filter(run ->
+            run.task(task)
+                .live()
+                .filter(a -> a.fence() == key.fence() && a.state() == AttemptState.ASSIGNED)
+                .isPresent())
         .map(run -> held(key, run, task, state));
   }
 }

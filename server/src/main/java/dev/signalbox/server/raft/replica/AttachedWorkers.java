@@ -26,7 +26,7 @@ public final class AttachedWorkers {
   private final Map<WorkerId, AttachedWorker> attached = new ConcurrentHashMap<>();
   private final AttachedWorker own;
   private volatile BiConsumer<WorkerId, WorkerPort.Held> observer = (_, _) -> {};
-  private volatile Supplier<String> uiUrl = () -> "";
+  private volatile AttachedWorker.Links links = new AttachedWorker.Links(() -> "", false);
 
   /** The state is read only while the lock is held. */
   AttachedWorkers(Object lock, Supplier<State> state, StateApplier.Ports ports) {
@@ -40,11 +40,7 @@ public final class AttachedWorkers {
   public AttachedWorker attach(WorkerId id, WorkerPort port) {
     AttachedWorker worker =
         new AttachedWorker(
-            id,
-            port,
-            clock::leaseNanos,
-            attempt -> observer.accept(id, attempt),
-            () -> uiUrl.get());
+            id, port, clock::leaseNanos, attempt -> observer.accept(id, attempt), () -> links);
     attached.put(id, worker);
     return worker;
   }
@@ -54,9 +50,8 @@ public final class AttachedWorkers {
     observer = handedOver;
   }
 
-  /** Sets the web UI's URL for tasks. It ends with a slash, and is read under the lock. */
-  public void linkTo(Supplier<String> webUi) {
-    uiUrl = webUi;
+  public void linkTo(AttachedWorker.Links others) {
+    links = others;
   }
 
   public void detach(AttachedWorker worker) {

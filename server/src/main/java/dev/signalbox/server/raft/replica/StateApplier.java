@@ -272,11 +272,11 @@ public final class StateApplier implements Applier {
   }
 
   /**
-   * Sets a non-blocking listener for each command accepted as the leader, with the resulting state.
+   * Adds a non-blocking listener for each command accepted as the leader, with the resulting state.
    * A replay does not call it.
    */
   public void onAppliedAsLeader(BiConsumer<State, Decision.Accepted> listener) {
-    appliedAsLeader = listener;
+    appliedAsLeader = appliedAsLeader.andThen(listener);
   }
 
   AttachedWorkers workers() {
@@ -286,18 +286,18 @@ public final class StateApplier implements Applier {
   synchronized List<WorkerStatus> workerStatuses(int attemptsMax) {
     Leader now = leader;
     return state.workers().stream()
-        .map(
-            worker ->
-                new WorkerStatus(
-                    worker.id(),
-                    worker.slots(),
-                    List.copyOf(worker.labels()),
-                    worker.held().size(),
-                    worker.held().stream()
-                        .limit(attemptsMax)
-                        .map(ref -> AttachedWorker.liveKey(ref, state))
-                        .toList(),
-                    now == null ? OptionalLong.empty() : now.silentNs(worker.id())))
+        .map(worker ->
+            new WorkerStatus(
+                worker.id(),
+                worker.slots(),
+                List.copyOf(worker.labels()),
+                worker.held().size(),
+                worker.taken(),
+                worker.held().stream()
+                    .limit(attemptsMax)
+                    .map(ref -> AttachedWorker.liveKey(ref, state))
+                    .toList(),
+                now == null ? OptionalLong.empty() : now.silentNs(worker.id())))
         .toList();
   }
 

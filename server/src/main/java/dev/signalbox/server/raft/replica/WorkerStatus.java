@@ -17,5 +17,6 @@ public record WorkerStatus(
     int slots,
     List<String> labels,
     int running,
+    int slotsUsed,
     List<AttemptKey> attempts,
     OptionalLong silentNs) {}

@@ -1,14 +1,19 @@
 package dev.signalbox.server.security.auth;
 
+import dev.signalbox.api.v1.Grant;
 import dev.signalbox.core.auth.AuthRecord;
 import dev.signalbox.core.auth.AuthState;
 import dev.signalbox.core.auth.Authority;
+import dev.signalbox.core.auth.GroupBinding;
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.setting.Setting;
 import dev.signalbox.server.raft.replica.Proposals;
 import dev.signalbox.server.raft.replica.ReplicatedState;
 import dev.signalbox.server.rpc.AuthErrors;
+import dev.signalbox.server.rpc.ServiceException;
 import dev.signalbox.server.service.common.ListQueries;
 import dev.signalbox.server.service.common.SettingStore;
+import dev.signalbox.wire.GrantMessages;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -40,13 +45,29 @@ public record AuthStore(ReplicatedState replica, Proposals proposals) {
     return new Page<>(found.stream().limit(size).map(message).toList(), next);
   }
 
+  /** A group's valid roles. Throws if they are invalid, or the cluster has no authentication. */
+  public GroupBinding binding(String group, List<Grant> roles) {
+    var _ = authority();
+    try {
+      if (!GroupBinding.isName(group)) {
+        throw new IllegalArgumentException(
+            "a group's name has 1 to 256 characters, and no control characters");
+      }
+      if (roles.isEmpty()) {
+        throw new IllegalArgumentException(
+            "a group needs a role; to remove all, use: signalbox auth group delete");
+      }
+      return new GroupBinding(group, GrantMessages.grants(roles));
+    } catch (IllegalArgumentException e) {
+      throw new ServiceException(ErrorCode.SSO_INVALID, String.valueOf(e.getMessage()));
+    }
+  }
+
   /** Throws unless {@code auth init} has run. */
   public Authority authority() {
     return now()
         .authority()
-        .orElseThrow(
-            () ->
-                AuthErrors.conflict(
-                    "the cluster has no authentication yet; run: signalbox auth init"));
+        .orElseThrow(() ->
+            AuthErrors.conflict("the cluster has no authentication yet; run: signalbox auth init"));
   }
 }

@@ -39,6 +39,15 @@ public record PolicyService(AuthStore store) {
   }
 
   private Policy set(Policy request) {
+    String namespace = parse(request).namespace();
+    return message(
+        store
+            .update(NamespacePolicy.KIND, namespace, _ -> Optional.of(parse(request)))
+            .orElseThrow());
+  }
+
+  /** The valid policy that the request would store now. */
+  public NamespacePolicy parse(Policy request) {
     boolean server = request.getUser().equals(NamespacePolicy.SERVER);
     List<String> omitted = server ? List.of(NamespacePolicy.ANY) : List.of();
     var policy =
@@ -59,16 +68,9 @@ public record PolicyService(AuthStore store) {
     if (problem.isPresent()) {
       throw new ServiceException(ErrorCode.POLICY_INVALID, problem.get());
     }
-    return message(
-        store
-            .update(
-                NamespacePolicy.KIND,
-                policy.namespace(),
-                before ->
-                    Optional.of(
-                        policy.with(
-                            policy.quota(), umask(policy, before.orElse(NamespacePolicy.OPEN)))))
-            .orElseThrow());
+    NamespacePolicy before =
+        store.now().get(NamespacePolicy.KIND, policy.namespace()).orElse(NamespacePolicy.OPEN);
+    return policy.with(policy.quota(), umask(policy, before));
   }
 
   /**
@@ -174,6 +176,11 @@ public record PolicyService(AuthStore store) {
   }
 
   private Policy message(NamespacePolicy policy) {
+    return settings(policy).toBuilder().addAllWarnings(warnings(policy)).build();
+  }
+
+  /** The policy's message without warnings. */
+  public static Policy settings(NamespacePolicy policy) {
     return Policy.newBuilder()
         .setNamespace(policy.namespace())
         .setUser(policy.user())
@@ -194,7 +201,6 @@ public record PolicyService(AuthStore store) {
         .addAllPodTemplates(policy.podTemplates())
         .addAllAudiences(policy.audiences())
         .addAllAddresses(policy.addresses())
-        .addAllWarnings(warnings(policy))
         .build();
   }
 
@@ -207,9 +213,8 @@ public record PolicyService(AuthStore store) {
             || store
                 .now()
                 .all(NamespacePolicy.KIND)
-                .anyMatch(
-                    other ->
-                        other.user().equals(policy.user()) && !other.key().equals(policy.key()));
+                .anyMatch(other ->
+                    other.user().equals(policy.user()) && !other.key().equals(policy.key()));
     return shared
         ? List.of("namespaces that share an OS user can read each other's secrets and files")
         : List.of();

@@ -15,7 +15,9 @@ import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.Identity;
 import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.run.AttemptKey;
+import dev.signalbox.core.run.Requeue;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.WorkerId;
 import dev.signalbox.core.state.State;
@@ -76,6 +78,7 @@ public final class CredentialBroker {
   private final SubmissionRules rules;
   private final Consumer<AuditEntry.Builder> audit;
   private final Map<String, Client> clients = new ConcurrentHashMap<>();
+  private final StoreOutages outages = new StoreOutages();
   private final LongAdder tokens = new LongAdder();
   private final LongAdder storeFailures = new LongAdder();
 
@@ -125,9 +128,7 @@ public final class CredentialBroker {
               .orElse(0L);
       return new Credentials.Granted(secrets, tokenFiles(subject), lifetimeMs);
     } catch (ServiceException e) {
-      return e.status() == ErrorCode.Status.UNAVAILABLE
-          ? new Credentials.Unavailable(e.code().textOf(String.valueOf(e.getMessage())))
-          : new Credentials.Rejected(String.valueOf(e.getMessage()));
+      return failure(e);
     } catch (RuntimeException e) {
       // Omit the exception's message, which could quote a response with a secret.
       LOG.error(
@@ -139,6 +140,15 @@ public final class CredentialBroker {
           ErrorCode.EXEC_INTERNAL.message(
               "cannot get the attempt's credentials; see the server's log"));
     }
+  }
+
+  private Credentials.Result failure(ServiceException e) {
+    String message = String.valueOf(e.getMessage());
+    boolean freesSlot =
+        Requeue.isStoreWait(message) && replica.state().level().has(Feature.REQUEUED_ATTEMPTS);
+    return e.status() == ErrorCode.Status.UNAVAILABLE
+        ? new Credentials.Unavailable(freesSlot ? message : e.code().textOf(message))
+        : new Credentials.Rejected(message);
   }
 
   /** Returns a value that the attempt's task may look up, if its worker is the caller. Blocks. */
@@ -184,18 +194,17 @@ public final class CredentialBroker {
     return run.task(task)
         .live()
         .filter(attempt -> run.key(task, attempt).equals(key))
-        .map(
-            attempt ->
-                new Subject(
-                    key,
-                    run,
-                    state.values(),
-                    attempt.worker(),
-                    run.taskSpec(task),
-                    TaskSecrets.namespaceOf(run, task),
-                    TaskClaims.of(run, task, state.jobs()),
-                    TaskSecrets.of(run, task, state.values()).at(state.level()),
-                    state.auth()));
+        .map(attempt ->
+            new Subject(
+                key,
+                run,
+                state.values(),
+                attempt.worker(),
+                run.taskSpec(task),
+                TaskSecrets.namespaceOf(run, task),
+                TaskClaims.of(run, task, state.jobs()),
+                TaskSecrets.of(run, task, state.values()).at(state.level()),
+                state.auth()));
   }
 
   private Map<String, String> tokenFiles(Subject subject) {
@@ -204,12 +213,11 @@ public final class CredentialBroker {
         .secrets()
         .identity(subject.task())
         .tokens()
-        .forEach(
-            (variable, audience) -> {
-              SigningKeys.Token token = issue(subject, audience);
-              audit.accept(entry("Run/ReceiveIdentity", subject, audience, token));
-              files.put(variable, token.text());
-            });
+        .forEach((variable, audience) -> {
+          SigningKeys.Token token = issue(subject, audience);
+          audit.accept(entry("Run/ReceiveIdentity", subject, audience, token));
+          files.put(variable, token.text());
+        });
     return files;
   }
 
@@ -225,11 +233,10 @@ public final class CredentialBroker {
     SigningKeys.Token token =
         new SigningKeys(seal)
             .sign(issuer, subject.claims(), audience, Instant.now())
-            .orElseThrow(
-                () ->
-                    new ServiceException(
-                        ErrorCode.SECRET_KEY_UNAVAILABLE,
-                        "its server has not received the key that encrypts secrets"));
+            .orElseThrow(() ->
+                new ServiceException(
+                    ErrorCode.SECRET_KEY_UNAVAILABLE,
+                    "its server has not received the key that encrypts secrets"));
     tokens.increment();
     return token;
   }
@@ -241,9 +248,11 @@ public final class CredentialBroker {
         .forEach(
             (name, at) -> byStore.computeIfAbsent(at.store(), _ -> new TreeMap<>()).put(name, at));
     Map<String, String> values = new TreeMap<>();
-    byStore.forEach(
-        (store, secrets) ->
-            values.putAll(read(subject, SecretStores.require(subject.settings(), store), secrets)));
+    byStore.forEach((store, secrets) ->
+        values.putAll(
+            outages.guard(
+                subject.namespace() + secrets.values(),
+                () -> read(subject, SecretStores.require(subject.settings(), store), secrets))));
     return rules.dataSources().open(rules.secrets().open(stored).with(values));
   }
 
@@ -262,7 +271,7 @@ public final class CredentialBroker {
             .login(
                 role,
                 token.text(),
-                "signalbox-" + subject.key().run() + "-" + subject.key().task())) {
+                Identity.sessionName(subject.key().run().toString(), subject.key().task()))) {
       Map<String, String> byPath = new TreeMap<>();
       Map<String, String> values = new TreeMap<>();
       for (Map.Entry<String, SecretLocation> secret : secrets.entrySet()) {

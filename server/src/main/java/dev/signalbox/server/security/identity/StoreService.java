@@ -67,12 +67,14 @@ public record StoreService(AuthStore store) {
   }
 
   private static SecretStore.Product vault(SecretStoreSettings request) {
-    String mount = or(request.getAuthMount(), "jwt");
-    String namespace = request.getVaultNamespace();
+    String mount = or(request.getAuthMount().replaceAll("^/|/$", ""), "jwt");
+    String namespace = request.getVaultNamespace().replaceAll("^/|/$", "");
     require(
         mount.matches(PATH) && (namespace.isEmpty() || namespace.matches(PATH)),
         "the auth mount and Vault's namespace must be paths such as jwt or teams/data");
-    require(request.getRegion().isEmpty(), "only AWS has a region");
+    require(
+        request.getRegion().isEmpty() && request.getStsAddress().isEmpty(),
+        "only AWS has a region and an STS address");
     return new SecretStore.Vault(mount, namespace);
   }
 
@@ -83,7 +85,9 @@ public record StoreService(AuthStore store) {
     require(
         request.getAuthMount().isEmpty() && request.getVaultNamespace().isEmpty(),
         "only Vault has an auth mount and a namespace");
-    return new SecretStore.Aws(request.getRegion());
+    String sts = request.getStsAddress().replaceFirst("/+$", "");
+    require(sts.isEmpty() || SecureUrls.isSecureBase(sts), "the STS address must be an https URL");
+    return new SecretStore.Aws(request.getRegion(), sts);
   }
 
   private static void requireCertificates(String pem) {
@@ -139,7 +143,8 @@ public record StoreService(AuthStore store) {
               .setAuthMount(vault.authMount())
               .setVaultNamespace(vault.namespace())
               .build();
-      case SecretStore.Aws aws -> message.setKind(AWS).setRegion(aws.region()).build();
+      case SecretStore.Aws aws ->
+          message.setKind(AWS).setRegion(aws.region()).setStsAddress(aws.stsAddress()).build();
     };
   }
 }

@@ -21,6 +21,7 @@ import dev.signalbox.server.rpc.OperationTable;
 import dev.signalbox.server.rpc.ServiceException;
 import dev.signalbox.server.service.common.Roles;
 import dev.signalbox.server.service.common.RunMessages;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -133,7 +134,14 @@ public record ClusterService(
   }
 
   public ClusterInfo drain(Caller caller, DrainRequest request, boolean drained) {
-    admin.drain(request.getId(), drained);
+    Duration deadline =
+        Duration.ofSeconds(request.getDeadline().getSeconds(), request.getDeadline().getNanos());
+    if (deadline.isNegative() || deadline.compareTo(Duration.ofDays(365)) > 0) {
+      throw ApiErrors.badRequest("the deadline must be between 0 and 365 days");
+    }
+    // The command takes 0 for no deadline, so one of 0 s becomes a millisecond.
+    admin.drain(
+        request.getId(), drained, request.hasDeadline() ? deadline.plusMillis(1) : deadline);
     return describe(caller);
   }
 

@@ -61,6 +61,12 @@ public record LimitService(ReplicatedState replica, Proposals proposals) {
   }
 
   public Queue setQueue(Caller caller, SetQueueRequest request) {
+    QueueCommand.SetQueue command = command(caller, request);
+    change(command);
+    return queue(command.name());
+  }
+
+  public static QueueCommand.SetQueue command(Caller caller, SetQueueRequest request) {
     String name = editable(caller, request.getName());
     int concurrency = request.getConcurrency();
     if (concurrency < 1 || concurrency > Bounds.CONCURRENCY_MAX) {
@@ -68,8 +74,7 @@ public record LimitService(ReplicatedState replica, Proposals proposals) {
           "a queue's concurrency must be from 1 to %d, not %d"
               .formatted(Bounds.CONCURRENCY_MAX, concurrency));
     }
-    change(new QueueCommand.SetQueue(name, concurrency));
-    return queue(name);
+    return new QueueCommand.SetQueue(name, concurrency);
   }
 
   public Queue deleteQueue(Caller caller, DeleteQueueRequest request) {
@@ -130,16 +135,12 @@ public record LimitService(ReplicatedState replica, Proposals proposals) {
         .forEach(each -> all.put(each.name(), each));
     StateBudget budget = replica.state().budget();
     budget.namespaces().stream()
-        .filter(
-            name ->
-                budget.bytes(name)
-                    > budget.bytes(name, StateKind.REQUEST_IDS)
-                        + budget.bytes(name, StateKind.TOKENS))
-        .forEach(
-            namespace ->
-                all.computeIfAbsent(
-                    namespace,
-                    name -> new NamespaceCounts(name, NamespaceLoad.WEIGHT_DEFAULT, 0, 0)));
+        .filter(name ->
+            budget.bytes(name)
+                > budget.bytes(name, StateKind.REQUEST_IDS) + budget.bytes(name, StateKind.TOKENS))
+        .forEach(namespace ->
+            all.computeIfAbsent(
+                namespace, name -> new NamespaceCounts(name, NamespaceLoad.WEIGHT_DEFAULT, 0, 0)));
     for (Quotas.Usage each : replica.read(state -> state.readyQueues().quotas().all())) {
       all.putIfAbsent(
           each.namespace(),
@@ -236,10 +237,9 @@ public record LimitService(ReplicatedState replica, Proposals proposals) {
   private static String editable(Caller caller, String given) {
     String name = FullName.in(FullName.DEFAULT, given);
     SpecCheck.fullName("queue", name)
-        .ifPresent(
-            problem -> {
-              throw rejected(problem.toString());
-            });
+        .ifPresent(problem -> {
+          throw rejected(problem.toString());
+        });
     if (name.equals(JobSpec.QUEUE_DEFAULT)) {
       // All namespaces share the default queue.
       caller.require(Role.EDITOR, Grants.EVERY);

@@ -45,23 +45,28 @@ public record PoolService(ReplicatedState replica, Proposals proposals) {
     Pools pools = state.readyQueues().pools();
     Map<String, Integer> waiting = state.readyQueues().waitingForPools();
     return pools.sizes().entrySet().stream()
-        .map(
-            pool ->
-                Pool.newBuilder()
-                    .setName(pool.getKey())
-                    .setSlots(pool.getValue())
-                    .setUsed(pools.used(Claim.onPool(pool.getKey(), 1)))
-                    .setWaiting(waiting.getOrDefault(pool.getKey(), 0))
-                    .build())
+        .map(pool ->
+            Pool.newBuilder()
+                .setName(pool.getKey())
+                .setSlots(pool.getValue())
+                .setUsed(pools.used(Claim.onPool(pool.getKey(), 1)))
+                .setWaiting(waiting.getOrDefault(pool.getKey(), 0))
+                .build())
         .toList();
   }
 
-  private Pool set(Caller caller, SetPoolRequest request) {
+  public static QueueCommand.SetPool command(Caller caller, SetPoolRequest request) {
     String name = editable(caller, request.getName());
     int slots = request.getSlots();
     if (!request.hasSlots() || slots < 0 || slots > PoolUse.SLOTS_MAX) {
       throw ApiErrors.badRequest("a pool needs a number of slots from 0 to " + PoolUse.SLOTS_MAX);
     }
+    return new QueueCommand.SetPool(name, slots);
+  }
+
+  private Pool set(Caller caller, SetPoolRequest request) {
+    String name = command(caller, request).name();
+    int slots = request.getSlots();
     change(name, slots);
     OwnWrites.await(replica);
     return replica.read(PoolService::all).stream()
@@ -84,7 +89,7 @@ public record PoolService(ReplicatedState replica, Proposals proposals) {
         .build();
   }
 
-  private Pool delete(Caller caller, DeletePoolRequest request) {
+  public Pool delete(Caller caller, DeletePoolRequest request) {
     String name = editable(caller, request.getName());
     for (RegisteredJob job : replica.jobs().all()) {
       if (JobPools.of(job.spec()).contains(name)) {

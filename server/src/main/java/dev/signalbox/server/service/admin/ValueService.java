@@ -15,6 +15,7 @@ import dev.signalbox.core.auth.SecretStore;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.FullName;
+import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.machine.Command;
 import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.text.Quoting;
@@ -89,10 +90,9 @@ public final class ValueService {
       return message(new SharedValue(kind, name, location, author, System.currentTimeMillis()));
     }
     problem(value)
-        .ifPresent(
-            why -> {
-              throw rejected("the value of " + Quoting.quote(name) + " " + why);
-            });
+        .ifPresent(why -> {
+          throw rejected("the value of " + Quoting.quote(name) + " " + why);
+        });
     String stored = storedForm.apply(name, value);
     change(new ValueCommand.ShareValue(kind, name, stored, author), guard);
     return message(new SharedValue(kind, name, stored, author, System.currentTimeMillis()));
@@ -111,6 +111,16 @@ public final class ValueService {
     if (store.product() instanceof SecretStore.Vault
         && (location.field().isEmpty() || location.path().startsWith("/"))) {
       throw rejected("a location in Vault has the form " + SecretLocation.FORM);
+    }
+    // Only a login could tell the engine of other mounts, so those are rejected when they are read.
+    if (store.product() instanceof SecretStore.Vault
+        && location.path().startsWith("database/creds/")) {
+      throw rejected(SecretStore.Vault.leased("database/"));
+    }
+    if (location.path().contains(" ") && !replica.state().level().has(Feature.STORE_OPTIONS)) {
+      throw new ServiceException(
+          ErrorCode.UPGRADE_REQUIRED,
+          "a path with spaces needs feature level 6; see signalbox cluster upgrade status");
     }
     return location;
   }
@@ -166,10 +176,9 @@ public final class ValueService {
   private String name(String given) {
     String name = FullName.in(FullName.DEFAULT, given);
     SpecCheck.fullName("name", name)
-        .ifPresent(
-            problem -> {
-              throw rejected(problem.toString());
-            });
+        .ifPresent(problem -> {
+          throw rejected(problem.toString());
+        });
     if (kind == Kind.VARIABLE && !Bounds.isVariable(FullName.name(name))) {
       throw rejected(
           Quoting.quote(name)

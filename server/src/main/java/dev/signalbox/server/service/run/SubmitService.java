@@ -9,6 +9,7 @@ import dev.signalbox.api.v1.SignalboxGrpc;
 import dev.signalbox.core.auth.Role;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskOption;
+import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.registry.DatasetEdge;
 import dev.signalbox.core.registry.RegisteredJob;
@@ -18,6 +19,7 @@ import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.run.Submission;
+import dev.signalbox.core.run.TraceContext;
 import dev.signalbox.core.schedule.Tick;
 import dev.signalbox.core.submission.RunCommand;
 import dev.signalbox.core.token.Token;
@@ -169,11 +171,10 @@ public final class SubmitService {
           .whenComplete((job, e) -> complete(item, job, e));
     }
     return CompletableFuture.allOf(items.toArray(CompletableFuture[]::new))
-        .thenApply(
-            done ->
-                RunManyResponse.newBuilder()
-                    .addAllItems(items.stream().map(CompletableFuture::join).toList())
-                    .build());
+        .thenApply(done ->
+            RunManyResponse.newBuilder()
+                .addAllItems(items.stream().map(CompletableFuture::join).toList())
+                .build());
   }
 
   /** The dispatcher skips the read barrier for submissions, as most contain their whole job. */
@@ -197,7 +198,13 @@ public final class SubmitService {
   }
 
   private Submission submission(Caller caller, RunRequest request) {
-    return new DbtStates(runs, caller).addTo(requested(caller, request));
+    Submission run = new DbtStates(runs, caller).addTo(requested(caller, request));
+    return request.getTraceparent().isEmpty()
+            || !replica.levels().active().has(Feature.TRACE_CONTEXT)
+        ? run
+        : TraceContext.parse(request.getTraceparent())
+            .map(parent -> RunMetadata.traced(run, parent))
+            .orElse(run);
   }
 
   private Submission requested(Caller caller, RunRequest request) {

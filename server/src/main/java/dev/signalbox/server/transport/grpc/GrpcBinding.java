@@ -11,6 +11,7 @@ import dev.signalbox.server.rpc.OperationTable.Entry;
 import dev.signalbox.server.rpc.Presence;
 import dev.signalbox.server.rpc.RequestTokens;
 import dev.signalbox.server.rpc.Sizing;
+import dev.signalbox.server.rpc.TraceHeader;
 import io.grpc.Context;
 import io.grpc.HandlerRegistry;
 import io.grpc.Metadata;
@@ -45,18 +46,16 @@ record GrpcBinding(Dispatcher dispatcher, Executor blocking) {
           .add(bind(entry));
     }
     List<ServerServiceDefinition> services = new ArrayList<>();
-    byService.forEach(
-        (name, methods) -> {
-          // A generated method's schema also describes its service.
-          var descriptor =
-              ServiceDescriptor.newBuilder(name)
-                  .setSchemaDescriptor(
-                      methods.getFirst().getMethodDescriptor().getSchemaDescriptor());
-          methods.forEach(method -> descriptor.addMethod(method.getMethodDescriptor()));
-          var service = ServerServiceDefinition.builder(descriptor.build());
-          methods.forEach(service::addMethod);
-          services.add(service.build());
-        });
+    byService.forEach((name, methods) -> {
+      // A generated method's schema also describes its service.
+      var descriptor =
+          ServiceDescriptor.newBuilder(name)
+              .setSchemaDescriptor(methods.getFirst().getMethodDescriptor().getSchemaDescriptor());
+      methods.forEach(method -> descriptor.addMethod(method.getMethodDescriptor()));
+      var service = ServerServiceDefinition.builder(descriptor.build());
+      methods.forEach(service::addMethod);
+      services.add(service.build());
+    });
     return services;
   }
 
@@ -120,19 +119,22 @@ record GrpcBinding(Dispatcher dispatcher, Executor blocking) {
         return held;
       }
       call.onLapse(dispatched::interrupt);
-      return dispatched.listener(handler(entry.handler(), call).startCall(dispatched, headers));
+      return dispatched.listener(
+          handler(entry.handler(), call, headers).startCall(dispatched, headers));
     } catch (RuntimeException e) {
       dispatched.close(Statuses.of(e), new Metadata());
       return new ServerCall.Listener<>() {};
     }
   }
 
-  private <A, B> ServerCallHandler<A, B> handler(Handler<A, B> handler, Dispatcher.Call call) {
+  private <A, B> ServerCallHandler<A, B> handler(
+      Handler<A, B> handler, Dispatcher.Call call, Metadata headers) {
     Caller caller = call.caller();
     return switch (handler) {
       case Handler.Raw<A, B> raw -> raw.grpc().apply(caller);
       case Handler.Unary<A, B> unary ->
-          ServerCalls.asyncUnaryCall((request, out) -> unary(unary, call, request, out));
+          ServerCalls.asyncUnaryCall((request, out) ->
+              unary(unary, call, TraceHeader.addTo(request, name -> header(headers, name)), out));
       case Handler.Streaming<A, B> streaming ->
           ServerCalls.asyncServerStreamingCall(
               (request, out) -> stream(streaming, caller, request, out));

@@ -10,6 +10,7 @@ import dev.signalbox.core.text.Nearest;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.core.token.TokenCodec;
 import dev.signalbox.server.rpc.ServiceException;
+import dev.signalbox.server.rpc.TraceHeader;
 import java.io.IOException;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
@@ -41,19 +42,17 @@ record RequestReader(Bodies bodies, WebhookBodies webhooks) {
     }
     route
         .pathField()
-        .ifPresent(
-            field -> {
-              if (route.variable().equals("run")) {
-                checkRun(named, (String) request.getField(field));
-              }
-              request.setField(field, named);
-            });
+        .ifPresent(field -> {
+          if (route.variable().equals("run")) {
+            checkRun(named, (String) request.getField(field));
+          }
+          request.setField(field, named);
+        });
     route
         .fixedField()
-        .ifPresent(
-            field ->
-                request.setField(field, value(field, route.rule().getFixed().split("=", 2)[1])));
-    return request.build();
+        .ifPresent(field ->
+            request.setField(field, value(field, route.rule().getFixed().split("=", 2)[1])));
+    return TraceHeader.addTo(request.build(), exchange::header);
   }
 
   /** Decodes a path variable. A slash in a job's name arrives as {@code %2F}. */

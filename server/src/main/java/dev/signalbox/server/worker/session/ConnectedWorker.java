@@ -9,6 +9,7 @@ import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.InputPart;
 import dev.signalbox.core.run.InputTaken;
 import dev.signalbox.worker.session.WorkerPort;
+import io.grpc.StatusException;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.util.List;
 import java.util.Map;
@@ -77,9 +78,8 @@ final class ConnectedWorker implements WorkerPort {
   @Override
   public void begin(List<Held> held) {
     held.forEach(each -> send(message -> message.setHeld(heldMessage(each))));
-    send(
-        message ->
-            message.setBegin(Begin.newBuilder().setReadsDatasets(true).setReadsLevel5(true)));
+    send(message ->
+        message.setBegin(Begin.newBuilder().setReadsDatasets(true).setReadsLevel5(true)));
   }
 
   @Override
@@ -130,18 +130,22 @@ final class ConnectedWorker implements WorkerPort {
   private void send(Consumer<WorkResponse.Builder> content) {
     long known = index.getAsLong();
     try {
-      sending.execute(
-          () -> {
-            if (!stream.isCancelled()) {
-              WorkResponse.Builder message = WorkResponse.newBuilder().setIndex(known);
-              content.accept(message);
-              stream.onNext(message.build());
-            }
-          });
+      sending.execute(() -> {
+        if (!stream.isCancelled()) {
+          WorkResponse.Builder message = WorkResponse.newBuilder().setIndex(known);
+          content.accept(message);
+          stream.onNext(message.build());
+        }
+      });
     } catch (RejectedExecutionException e) {
       // The session has ended. The next one starts by sending the worker its full state.
       return;
     }
+  }
+
+  /** Tells the leaving worker that it may exit. */
+  void dismiss() {
+    send(message -> message.setDismissed(true));
   }
 
   /** Called when the worker has disconnected or opened another session. */
@@ -151,8 +155,16 @@ final class ConnectedWorker implements WorkerPort {
 
   /** Ends the stream, so that the worker reconnects to another server. */
   void leave() {
+    close(stream::onCompleted);
+  }
+
+  void fail(StatusException error) {
+    close(() -> stream.onError(error));
+  }
+
+  private void close(Runnable last) {
     try {
-      sending.execute(stream::onCompleted);
+      sending.execute(last);
     } catch (RejectedExecutionException e) {
       return; // The session has already ended.
     }

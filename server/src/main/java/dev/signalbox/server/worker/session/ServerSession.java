@@ -19,6 +19,7 @@ import dev.signalbox.api.members.v1.WorkersGrpc;
 import dev.signalbox.api.v1.FileServiceGrpc;
 import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.compat.OlderReports;
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.machine.Command;
@@ -87,6 +88,7 @@ public final class ServerSession implements Reports, AutoCloseable {
    * @param seen the highest log index that a server has sent
    * @param outputs the directory for attempts' output
    * @param intervalMs the last renewal interval from a server, or 0
+   * @param instance differs between copies of the worker's data directory
    */
   public record Self(
       QueueCommand.RegisterWorker worker,
@@ -94,9 +96,19 @@ public final class ServerSession implements Reports, AutoCloseable {
       Path outputs,
       AtomicLong intervalMs,
       CapabilityChecks capabilities,
-      BooleanSupplier oldSupervisor) {
+      BooleanSupplier oldSupervisor,
+      String instance,
+      Departure departure) {
     public Self(QueueCommand.RegisterWorker worker, AtomicLong seen, Path outputs) {
-      this(worker, seen, outputs, new AtomicLong(), CapabilityChecks.passing(), () -> false);
+      this(
+          worker,
+          seen,
+          outputs,
+          new AtomicLong(),
+          CapabilityChecks.passing(),
+          () -> false,
+          "",
+          new Departure());
     }
   }
 
@@ -106,8 +118,11 @@ public final class ServerSession implements Reports, AutoCloseable {
   private final OutputUploads uploads;
   private final CompletableFuture<Void> open = new CompletableFuture<>();
   private final CompletableFuture<Void> over = new CompletableFuture<>();
+  private final CompletableFuture<Void> leaving = new CompletableFuture<>();
+  private final CompletableFuture<?> overOrLeaving = CompletableFuture.anyOf(over, leaving);
   private final RenewalPace pace = new RenewalPace(BootClock.nanos());
   private volatile String mismatch = "";
+  private volatile String duplicate = "";
   private @Nullable WorkerPort worker;
 
   /** The highest feature level whose reports the server can decode. */
@@ -141,19 +156,23 @@ public final class ServerSession implements Reports, AutoCloseable {
             .setWorker(id())
             .setSlots(self.worker().slots())
             .setBuild(Builds.OWN)
+            .setInstance(self.instance())
             .addAllLabels(self.worker().labels())
             .setCapacity(UnsafeByteOperations.unsafeWrap(self.worker().capacity().toBytes()))
             .build();
+    self.departure().onRequest(leaving);
     WorkersGrpc.newStub(channel).work(request, new ResponseObserver());
     CompletableFuture.anyOf(open, over)
         .completeOnTimeout(null, CALL_MS_MAX, TimeUnit.MILLISECONDS)
         .get();
     while (!over.isDone() && !pace.timedOut(BootClock.nanos())) {
+      // The start of a shutdown ends the pauses once, so that the server hears of it at once.
+      CompletableFuture<?> end = leaving.isDone() ? over : overOrLeaving;
       if (requestLease().filter(response -> certificate.test(channel, response)).isPresent()) {
         return true;
       }
-      pause(pace.retry());
-      pause(pace.remaining(BootClock.nanos(), ThreadLocalRandom.current().nextDouble()));
+      pause(end, pace.retry());
+      pause(end, pace.remaining(BootClock.nanos(), ThreadLocalRandom.current().nextDouble()));
     }
     if (!mismatch.isEmpty()) {
       throw new IOException(mismatch);
@@ -161,11 +180,16 @@ public final class ServerSession implements Reports, AutoCloseable {
     return begun();
   }
 
-  /** Waits for this long, or until the session is over. */
-  private void pause(Duration duration) throws InterruptedException, ExecutionException {
+  private static void pause(CompletableFuture<?> end, Duration duration)
+      throws InterruptedException, ExecutionException {
     if (duration.isPositive()) {
-      var _ = over.copy().completeOnTimeout(null, duration.toNanos(), TimeUnit.NANOSECONDS).get();
+      var _ = end.copy().completeOnTimeout(null, duration.toNanos(), TimeUnit.NANOSECONDS).get();
     }
+  }
+
+  /** The error, if the session has ended because another worker has the same id. */
+  public Optional<String> duplicate() {
+    return Optional.of(duplicate).filter(text -> !text.isEmpty());
   }
 
   private String id() {
@@ -180,6 +204,7 @@ public final class ServerSession implements Reports, AutoCloseable {
             .setIndex(self.seen().get())
             .setCapabilitiesHash(self.capabilities().poll().hash())
             .setOldSupervisor(self.oldSupervisor().getAsBoolean())
+            .setLeaving(self.departure().isRequested())
             .build();
     pace.asking(request.getAskedNs());
     try {
@@ -189,6 +214,12 @@ public final class ServerSession implements Reports, AutoCloseable {
               .goOn(request);
       pace.setServerInterval(response.getIntervalMs());
       self.intervalMs().set(response.getIntervalMs());
+      if (response.getDismisses()) {
+        self.departure().answered();
+      } else if (request.getLeaving()) {
+        // This older server would keep assigning tasks.
+        self.departure().dismiss();
+      }
       if (response.getReportCapabilities()) {
         reportCapabilities(response.getWantedCapabilitiesList());
       }
@@ -218,6 +249,9 @@ public final class ServerSession implements Reports, AutoCloseable {
     Status status = Status.fromThrowable(reason);
     if (status.getCode() == Status.Code.UNAUTHENTICATED) {
       mismatch = String.valueOf(status.getDescription());
+    }
+    if (ErrorCode.WORKER_DUPLICATE.isCodeOf(status.getDescription())) {
+      duplicate = String.valueOf(status.getDescription());
     }
     Builds.mismatchIn(reason).ifPresent(message -> mismatch = message);
     ClusterTrust.rejection(reason)
@@ -272,12 +306,18 @@ public final class ServerSession implements Reports, AutoCloseable {
           readable = readableBy(message.getBegin());
           begin();
         }
-        case START -> worker().start(SessionMessages.held(message.getStart()));
+        case START -> {
+          WorkerPort.Held attempt = SessionMessages.held(message.getStart());
+          self.departure().assigned(attempt);
+          worker().start(attempt);
+        }
+        case DISMISSED -> self.departure().dismiss();
         case STOP -> worker().stop(SessionMessages.stop(message.getStop(), self.worker().worker()));
         case FORGET -> {
           AttemptKey key = SessionMessages.key(message.getForget());
           worker().forget(key);
           uploads.forget(key);
+          self.departure().ended(key);
         }
         case INPUT -> input(message.getInput());
         case TOLD_NOT_SET -> LOG.debug("event=session-open");
@@ -287,18 +327,17 @@ public final class ServerSession implements Reports, AutoCloseable {
     private void input(Input input) {
       worker()
           .input(SessionMessages.key(input.getAttempt()), SessionMessages.part(input))
-          .thenAccept(
-              taken -> {
-                TakeInputRequest request =
-                    TakeInputRequest.newBuilder()
-                        .setWorker(id())
-                        .setAttempt(input.getAttempt())
-                        .setOffset(taken.offset())
-                        .setClosed(taken.closed())
-                        .build();
-                // If this acknowledgement is lost, the client resends the input chunk.
-                var _ = WorkersGrpc.newFutureStub(channel).takeInput(request);
-              });
+          .thenAccept(taken -> {
+            TakeInputRequest request =
+                TakeInputRequest.newBuilder()
+                    .setWorker(id())
+                    .setAttempt(input.getAttempt())
+                    .setOffset(taken.offset())
+                    .setClosed(taken.closed())
+                    .build();
+            // If this acknowledgement is lost, the client resends the input chunk.
+            var _ = WorkersGrpc.newFutureStub(channel).takeInput(request);
+          });
     }
 
     private void begin() {
@@ -307,6 +346,7 @@ public final class ServerSession implements Reports, AutoCloseable {
       } catch (IOException e) {
         LOG.warn("event=old-outputs-not-deleted", e);
       }
+      self.departure().reset(held);
       worker().begin(List.copyOf(held));
       held.clear();
     }
@@ -406,6 +446,7 @@ public final class ServerSession implements Reports, AutoCloseable {
                 if (decision instanceof Decision.Rejected
                     && command instanceof AttemptCommand.ReportEnded end) {
                   uploads.forget(end.key());
+                  self.departure().ended(end.key());
                 }
                 decided.complete(decision);
               }

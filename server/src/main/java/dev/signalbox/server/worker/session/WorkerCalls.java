@@ -21,6 +21,7 @@ import dev.signalbox.api.v1.Build;
 import dev.signalbox.core.access.TaskSecrets;
 import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.auth.Authority;
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.machine.Command;
 import dev.signalbox.core.machine.DecisionCodec;
@@ -38,6 +39,7 @@ import dev.signalbox.core.state.Entry;
 import dev.signalbox.core.state.State;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.server.cluster.Cluster;
+import dev.signalbox.server.cluster.WorkerLeaseCalls;
 import dev.signalbox.server.raft.leader.RenewalInterval;
 import dev.signalbox.server.raft.replica.AttachedWorker;
 import dev.signalbox.server.raft.replica.Replica;
@@ -84,13 +86,20 @@ public final class WorkerCalls implements AutoCloseable {
    *
    * @param endNs when the session ends unless the worker asks for a lease
    * @param renewing whether a request to the leader is in flight
+   * @param dismissing whether the same holds for the leaving worker's deregistration
    */
   private record Session(
       ConnectedWorker worker,
       Build build,
       AttachedWorker attached,
       AtomicLong endNs,
-      AtomicBoolean renewing) {}
+      AtomicBoolean renewing,
+      AtomicBoolean dismissing,
+      String instance) {
+    WorkerLeaseCalls.Remote remote(Build current) {
+      return new WorkerLeaseCalls.Remote(worker.worker(), current, instance);
+    }
+  }
 
   private final Cluster cluster;
   private final Replica replica;
@@ -117,10 +126,8 @@ public final class WorkerCalls implements AutoCloseable {
   public void register(OperationTable table) {
     table.add(
         WorkersGrpc.getWorkMethod(),
-        new Handler.Raw<>(
-            caller ->
-                ServerCalls.asyncServerStreamingCall(
-                    (request, out) -> work(caller, request, out))));
+        new Handler.Raw<>(caller ->
+            ServerCalls.asyncServerStreamingCall((request, out) -> work(caller, request, out))));
     table.nonBlocking(WorkersGrpc.getGoOnMethod(), this::goOn);
     table.nonBlocking(WorkersGrpc.getTakeInputMethod(), this::takeInput);
     table.nonBlocking(WorkersGrpc.getReportMethod(), this::report);
@@ -169,11 +176,10 @@ public final class WorkerCalls implements AutoCloseable {
         replica
             .live(key.run())
             .filter(run -> run.spec().indexOf(key.task()) >= 0)
-            .flatMap(
-                run ->
-                    run.task(run.spec().indexOf(key.task())).attempts().stream()
-                        .filter(each -> each.fence() == key.fence())
-                        .findAny());
+            .flatMap(run ->
+                run.task(run.spec().indexOf(key.task())).attempts().stream()
+                    .filter(each -> each.fence() == key.fence())
+                    .findAny());
     if (attempt.isPresent()) {
       requireSelf(caller, attempt.get().worker().value());
     }
@@ -185,15 +191,31 @@ public final class WorkerCalls implements AutoCloseable {
         .asException();
   }
 
+  private void admit(Caller caller, WorkRequest request) throws StatusException {
+    requireSelf(caller, request.getWorker());
+    if (request.getLabelsList().stream()
+        .anyMatch(label -> label.equals(Labels.SERVER) || label.startsWith(Labels.WORKER + "="))) {
+      throw denied("a worker cannot have a server's or another worker's label");
+    }
+    cluster.upgrades().requireSupported(request.getBuild());
+    Session other = sessions.get(request.getWorker());
+    if (other != null && WorkerLeaseCalls.differ(other.instance(), request.getInstance())) {
+      throw duplicate(request.getWorker());
+    }
+  }
+
+  private static StatusException duplicate(String worker) {
+    return Status.ALREADY_EXISTS
+        .withDescription(
+            ErrorCode.WORKER_DUPLICATE.message(
+                "another running worker has the id %s, so this data directory is probably a copy; start this worker with an empty --data-dir"
+                    .formatted(worker)))
+        .asException();
+  }
+
   private void work(Caller caller, WorkRequest request, StreamObserver<WorkResponse> observer) {
     try {
-      requireSelf(caller, request.getWorker());
-      if (request.getLabelsList().stream()
-          .anyMatch(
-              label -> label.equals(Labels.SERVER) || label.startsWith(Labels.WORKER + "="))) {
-        throw denied("a worker cannot have a server's or another worker's label");
-      }
-      cluster.upgrades().requireSupported(request.getBuild());
+      admit(caller, request);
     } catch (StatusException e) {
       observer.onError(e);
       return;
@@ -215,15 +237,16 @@ public final class WorkerCalls implements AutoCloseable {
             request.getBuild(),
             replica.workers().attach(id, worker),
             new AtomicLong(System.nanoTime() + SILENT_NS_MAX),
-            new AtomicBoolean());
-    stream.setOnCancelHandler(
-        () -> {
-          if (session.equals(sessions.get(id.value()))) {
-            // It has probably exited. If not, it gets tasks again after its next lease renewal.
-            blocking.execute(() -> cluster.leases().signOff(worker.worker(), session.build()));
-          }
-          end(session);
-        });
+            new AtomicBoolean(),
+            new AtomicBoolean(),
+            request.getInstance());
+    stream.setOnCancelHandler(() -> {
+      if (session.equals(sessions.get(id.value()))) {
+        // It has probably exited. If not, it gets tasks again after its next lease renewal.
+        blocking.execute(() -> cluster.leases().signOff(session.remote(session.build())));
+      }
+      end(session);
+    });
     Session before = sessions.put(id.value(), session);
     if (before != null) {
       before.worker().end();
@@ -271,18 +294,18 @@ public final class WorkerCalls implements AutoCloseable {
         .set(System.nanoTime() + SILENT_NS_MAX + RenewalInterval.slack(interval).toNanos());
     // Forward one renewal per worker at a time, so that retries do not pile up at a slow leader.
     if (session.renewing().compareAndSet(false, true)) {
-      blocking.execute(
-          () -> {
-            try {
-              renew(session, request);
-            } finally {
-              session.renewing().set(false);
-            }
-          });
+      blocking.execute(() -> {
+        try {
+          renew(session, request);
+        } finally {
+          session.renewing().set(false);
+        }
+      });
     }
     return CompletableFuture.completedStage(
         askForCapabilities(request)
             .setIntervalMs(interval.toMillis())
+            .setDismisses(request.getLeaving())
             .setEnroll(replica.state().auth().authority().isPresent())
             .setCaVersion(replica.state().auth().authority().map(Authority::version).orElse(0))
             .build());
@@ -310,20 +333,33 @@ public final class WorkerCalls implements AutoCloseable {
             ? session.build().toBuilder().setOldSupervisor(request.getOldSupervisor()).build()
             : session.build();
     long askedNs = BootClock.nanos();
+    WorkerLeaseCalls.Renewal renewal =
+        cluster.leases().renew(session.remote(build), request.getIndex(), request.getLeaving());
+    if (renewal.duplicate()) {
+      session.worker().fail(duplicate(request.getWorker()));
+      end(session);
+      return;
+    }
     Uncaught.watch(
-        cluster
-            .leases()
-            .renew(session.worker().worker(), build, request.getIndex())
-            .thenAccept(
-                lease ->
-                    lease.ifPresent(
-                        allowed -> {
-                          long endNs = askedNs + allowed.toNanos();
-                          session
-                              .worker()
-                              .leaseEnds(endNs, request.getAskedNs() + allowed.toNanos());
-                          replica.workers().extendLease(session.attached(), endNs);
-                        })));
+        renewal
+            .lease()
+            .thenAccept(lease ->
+                lease.ifPresent(allowed -> {
+                  long endNs = askedNs + allowed.toNanos();
+                  session.worker().leaseEnds(endNs, request.getAskedNs() + allowed.toNanos());
+                  replica.workers().extendLease(session.attached(), endNs);
+                })));
+    if (request.getLeaving() && session.dismissing().compareAndSet(false, true)) {
+      blocking.execute(() -> dismiss(session));
+    }
+  }
+
+  private void dismiss(Session session) {
+    if (new Deregistration(replica).tryFor(session.worker().worker().worker())) {
+      session.worker().dismiss();
+    } else {
+      session.dismissing().set(false);
+    }
   }
 
   private CompletionStage<TakeInputResponse> takeInput(CallContext call, TakeInputRequest request)

@@ -118,7 +118,8 @@ class ConfigLoaderTest {
                 Optional.of(DockerHost.parse("unix:///run/d.sock")),
                 Optional.empty(),
                 Map.of(),
-                Duration.ofMinutes(5)));
+                Duration.ofMinutes(5),
+                Optional.empty()));
     assertThat(config.limits().liveRuns()).isEqualTo(1_000);
     assertThat(config.fake()).isTrue();
   }
@@ -332,9 +333,8 @@ class ConfigLoaderTest {
   void invalidFilesAreRejectedWithAPosition(String yaml) throws Exception {
     assertThat(problems(yaml))
         .isNotEmpty()
-        .allSatisfy(
-            problem ->
-                assertThat(problem).matches("(?s)server\\.yaml(:\\d+:\\d+)?: SB-CONFIG-00.*"));
+        .allSatisfy(problem ->
+            assertThat(problem).matches("(?s)server\\.yaml(:\\d+:\\d+)?: SB-CONFIG-00.*"));
   }
 
   @Test

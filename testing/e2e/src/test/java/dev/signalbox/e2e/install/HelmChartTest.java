@@ -8,6 +8,7 @@ import dev.signalbox.kubernetes.pod.KubernetesNamespace;
 import dev.signalbox.kubernetes.pod.SharesCluster;
 import dev.signalbox.worker.engine.container.HostPrograms;
 import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.rbac.Role;
 import java.io.ByteArrayInputStream;
@@ -110,6 +111,16 @@ class HelmChartTest {
     assertThat(objects(manifests, ConfigMap.class))
         .extracting(map -> map.getData().get("signalbox.json"))
         .contains(Files.readString(monitoring.resolve("dashboard.json")));
+  }
+
+  @Test
+  void anAutoscalerOwnsTheNumberOfWorkers() {
+    String autoscaling = "--set=workers.autoscaling.prometheusUrl=http://prometheus:9090";
+    String manifests = render("a", autoscaling, "--set=monitoring.enabled=true");
+    assertThat(manifests).contains("kind: ScaledObject", "signalbox_waiting_tasks");
+    assertThat(objects(manifests, Deployment.class).getFirst().getSpec().getReplicas()).isNull();
+    assertThatThrownBy(() -> render("a", autoscaling))
+        .hasMessageContaining("needs monitoring.enabled");
   }
 
   @Test

@@ -84,7 +84,7 @@ class HelmInstallTest {
   void podTasksRunOnceThroughADeletedServerAndAnUpgrade() throws Exception {
     try {
       install();
-      String run = startTasks();
+      String run = startTasks("default", "container: " + KubernetesCluster.IMAGE);
       deleteLeader();
       upgrade();
       mayEnd.set(true);
@@ -92,6 +92,7 @@ class HelmInstallTest {
       replaceAVolume();
       assertRanOnce(run);
       runSqlInAPodAndACommandOnTheWorker();
+      rollOutTheWorkers();
     } catch (Exception | AssertionError e) {
       System.err.println(release.logs());
       throw e;
@@ -145,29 +146,29 @@ class HelmInstallTest {
     return line.replaceAll(" > .*|'", "").split(" ", -1);
   }
 
-  private String startTasks() throws Exception {
+  private String startTasks(String jobNamespace, String place) throws Exception {
     String url = "http://" + KubernetesCluster.HOST + ":" + witness.getAddress().getPort();
     Files.writeString(
         temp.resolve("job.yaml"),
         TASKS.stream()
-            .map(task -> task(task, url))
+            .map(task -> task(task, place, url))
             .collect(Collectors.joining("", "tasks:\n", "")));
-    String run = cli("submit", "job.yaml").strip();
+    String run = cli("submit", "--namespace", jobNamespace, "job.yaml").strip();
     namespace.await("all tasks have started", () -> started.containsAll(TASKS));
     return run;
   }
 
   /** A task without retries that reports its start, and counts until the URL /end succeeds. */
-  private static String task(String name, String witnessUrl) {
+  private static String task(String name, String place, String witnessUrl) {
     return """
-        %1$s:
-          container: %2$s
-          script: |
-            wget -qO- %3$s/started/%1$s
-            n=0; until wget -qO- %3$s/end 2>/dev/null; do n=$((n + 1)); echo "%1$s $n"; sleep 2; done
-            echo "%1$s counted to $n"
-      """
-        .formatted(name, KubernetesCluster.IMAGE, witnessUrl);
+      %1$s:
+        %2$s
+        script: |
+          wget -qO- %3$s/started/%1$s
+          n=0; until wget -qO- %3$s/end 2>/dev/null; do n=$((n + 1)); echo "%1$s $n"; sleep 2; done
+          echo "%1$s counted to $n"
+    """
+        .formatted(name, place, witnessUrl);
   }
 
   private void deleteLeader() throws Exception {
@@ -233,6 +234,32 @@ class HelmInstallTest {
           String status = release.cli(token, "cluster", "status").out();
           return status.split(" votes ", -1).length == 3 && !status.contains("n1 ");
         });
+  }
+
+  private void rollOutTheWorkers() throws Exception {
+    mayEnd.set(false);
+    started.clear();
+    String run = startTasks("trusted", "runs-on: workers");
+    String old = workerPods();
+    namespace.kubectl("rollout", "restart", "deployment/signalbox-worker");
+    namespace.await(
+        "the old worker has been asked to stop",
+        () -> namespace.kubectl("logs", old).contains("worker-leaving"));
+    assertThat(cli("run", "--namespace", "trusted", "--runs-on", "workers", "--", "hostname"))
+        .startsWith("signalbox-worker-")
+        .doesNotContain(old);
+    mayEnd.set(true);
+    assertRanOnce(run);
+    namespace.await("the old worker has exited", () -> !workerPods().contains(old));
+  }
+
+  private String workerPods() {
+    return namespace
+        .kubectl("get", "pods", "-o", "name")
+        .lines()
+        .filter(name -> name.startsWith("pod/signalbox-worker-"))
+        .map(name -> name.substring("pod/".length()))
+        .collect(Collectors.joining(" "));
   }
 
   private void runSqlInAPodAndACommandOnTheWorker() throws Exception {

@@ -77,6 +77,31 @@ class TaskResourcesTest {
   }
 
   @Test
+  void javaAlsoGetsMoreMemoryInARetryAndKeepsItsOwnGpuSetting() throws Exception {
+    Files.writeString(
+        temp.resolve("Heap.java"),
+        """
+        class Heap {
+          public static void main(String[] arguments) {
+            System.out.println(new byte[40 << 20].length + " on " + System.getenv("CUDA_VISIBLE_DEVICES"));
+          }
+        }
+        """);
+    // Without cgroups, the JVM does not see its limit, so the script passes it on.
+    Files.writeString(
+        temp.resolve("heap.yaml"),
+        """
+        resources: {memory: 300MiB, memory-max: 600MiB}
+        retries: 1
+        env: {CUDA_VISIBLE_DEVICES: "1"}
+        script: '%s/bin/java -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xmx$((SIGNALBOX_MEMORY_BYTES / 7)) %s/Heap.java'
+        """
+            .formatted(System.getProperty("java.home"), temp));
+    assertThat(shell("signalbox run heap.yaml"))
+        .contains("Java gets a part of resources.memory, which is 300 MiB", "41943040 on 1");
+  }
+
+  @Test
   void aRequestThatCannotBeMetSaysSoAtOnce() throws Exception {
     Files.writeString(temp.resolve("large.yaml"), "resources: {memory: 2GiB}\ncommand: ['true']\n");
     assertThat(
@@ -86,6 +111,8 @@ class TaskResourcesTest {
             "a worker with memory=2GiB (the largest has 1 GiB)",
             "memory 0 of 1 GiB",
             "limits are enforced on n1 by");
+    assertThat(shell("signalbox job apply large.yaml"))
+        .contains("will wait for a worker with memory=2GiB");
     assertThat(
             shell(
                 "signalbox namespace policy set default --user server --resources-max memory=512MiB"))

@@ -158,6 +158,38 @@ class TaskIdentityTest {
   }
 
   @Test
+  void aTaskWaitsForAnUnavailableStoreWithoutItsPool() throws Exception {
+    cloud.secrets.put("a/db", VALUE);
+    cli(
+        "secret",
+        "store",
+        "set",
+        "aws",
+        "--region=eu-west-1",
+        "--address",
+        cloud.url(),
+        "--role",
+        MockCloud.ROLE + "a");
+    cli("secret", "set", "a/db", "--from", "aws:a/db");
+    cli("pool", "set", "a/one", "--slots", "1");
+    cloud.down = true;
+    String waiting =
+        runs.submit(
+            "a", "t: {pool: one, secrets: [db], script: 'echo $SIGNALBOX_ATTEMPT_NUMBER $DB'}");
+    String limited = runs.submit("a", "t: {pool: one, secrets: [db], timeout: 1s, script: 'true'}");
+    String plain = runs.submit("a", "t: {pool: one, script: 'true'}");
+
+    assertThat(runs.result(runs.ended(plain), "t")).startsWith("SUCCEEDED");
+    assertThat(runs.ended(limited).getMessage())
+        .contains("timed out after 1s", "the secret store aws is unavailable");
+    assertThat(Launcher.runWith(temp, Map.of("SIGNALBOX_SERVER", server.address()), "doctor").out())
+        .contains("the secret store aws is unavailable");
+    cloud.down = false;
+    assertThat(runs.ended(waiting).getState()).isEqualTo("SUCCEEDED");
+    assertThat(cli("logs", waiting)).contains("1 ***");
+  }
+
+  @Test
   void aRestartedServerStillHidesAValueThatTheStoreNoLongerGives() throws Exception {
     cloud.secrets.put("a/db", VALUE);
     cli(
@@ -248,9 +280,9 @@ class TaskIdentityTest {
         runs.run(
             "a",
             """
-    list: {list-files: {files: "lake:*"}}
-    script: {connections: lake, workdir: %s, script: cp $AWS_WEB_IDENTITY_TOKEN_FILE token}
-    """
+            list: {list-files: {files: "lake:*"}}
+            script: {connections: lake, workdir: %s, script: cp $AWS_WEB_IDENTITY_TOKEN_FILE token}
+            """
                 .formatted(temp));
 
     assertThat(cloud.signatures)

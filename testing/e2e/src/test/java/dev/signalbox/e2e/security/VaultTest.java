@@ -15,10 +15,14 @@ import dev.signalbox.e2e.support.SecuredServer;
 import dev.signalbox.e2e.support.SupervisorProcesses;
 import dev.signalbox.e2e.support.TestServer;
 import dev.signalbox.e2e.support.WorkerProcess;
+import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.ResultSet;
+import java.sql.Statement;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -156,13 +160,13 @@ class VaultTest {
   /** A task that prints the secret, and copies it and its tokens outside the cluster. */
   private String task(String label) {
     return """
-        t:
-          runs-on: %s
-          secrets: [db]
-          identity: {files: {JWT: vault, OTHER: other}}
-          workdir: %s
-          script: cp -f $JWT jwt; cp -f $OTHER other; echo "$DB" | tee value
-        """
+    t:
+      runs-on: %s
+      secrets: [db]
+      identity: {files: {JWT: vault, OTHER: other}}
+      workdir: %s
+      script: cp -f $JWT jwt; cp -f $OTHER other; echo "$DB" | tee value
+    """
         .formatted(label, temp);
   }
 
@@ -241,6 +245,45 @@ class VaultTest {
     assertTheValuesAreNowhere();
   }
 
+  @Test
+  void aStaticDatabaseRoleGivesTheCurrentPasswordAndALeasedOneIsRejected() throws Exception {
+    EmbeddedPostgres postgres =
+        opened(
+            EmbeddedPostgres.builder()
+                .setPGStartupWait(Duration.ofMinutes(2))
+                .setServerConfig("password_encryption", "md5")
+                .start());
+    Statement sql = opened(postgres.getPostgresDatabase().getConnection()).createStatement();
+    sql.execute("create role etl login");
+    String url = "postgresql://postgres@127.0.0.1:" + postgres.getPort() + "?sslmode=disable";
+    vault.write("sys/mounts/database", Map.of("type", "database"));
+    vault.write(
+        "database/config/dwh",
+        Map.of(
+            "plugin_name", "postgresql-database-plugin",
+            "allowed_roles", "*",
+            "connection_url", url));
+    vault.write(
+        "database/static-roles/etl",
+        Map.of("db_name", "dwh", "username", "etl", "rotation_period", "24h"));
+    trust("a", "database/static-creds/etl");
+    cli("secret", "set", "a/db", "--from", "vault:database/static-creds/etl#password");
+    runs.apply("a", "nightly", task("w"));
+    for (int rotation = 0; rotation < 2; rotation++) {
+      vault.write("database/rotate-role/etl", Map.of());
+      assertThat(result(submitNightly("a"))).isEqualTo("SUCCEEDED \n***\n");
+      String password = Files.readString(temp.resolve("value")).strip();
+      try (ResultSet matches =
+          sql.executeQuery(
+              "select 1 from pg_authid where rolpassword = 'md5' || md5('" + password + "etl')")) {
+        assertThat(matches.next()).as("the database has this password").isTrue();
+      }
+    }
+    Launcher.Result leased =
+        cluster.cli(cluster.admin, "secret", "set", "a/db", "--from", "vault:database/creds/x#y");
+    assertThat(leased.err()).contains("static-creds");
+  }
+
   private void assertTheValuesAreNowhere() throws Exception {
     cli("secret", "list", "--json");
     cli("backup", "backup", "--outputs", "--without-database");
@@ -259,13 +302,10 @@ class VaultTest {
     assertThat(LiveFiles.containing(nodes, OF_A, OF_B, Identity.TOKEN_START)).isEmpty();
     assertThat(LiveFiles.containing(nodes, "vault:kv/a/db"))
         .anyMatch(file -> file.toString().contains("snapshot"));
-    places.forEach(
-        (place, text) ->
-            assertThat(
-                    text.contains(OF_A)
-                        || text.contains(OF_B)
-                        || text.contains(Identity.TOKEN_START))
-                .as(place)
-                .isFalse());
+    places.forEach((place, text) ->
+        assertThat(
+                text.contains(OF_A) || text.contains(OF_B) || text.contains(Identity.TOKEN_START))
+            .as(place)
+            .isFalse());
   }
 }

@@ -63,6 +63,15 @@ public final class WorkerProcess implements AutoCloseable {
   }
 
   /** Sends a signal such as STOP or CONT. */
+  /** Waits until the worker has exited, and returns its exit code. */
+  public int awaitExit() throws InterruptedException {
+    return process.waitFor();
+  }
+
+  public String log() throws IOException {
+    return Files.readString(dataDir.resolveSibling(dataDir.getFileName() + ".out"));
+  }
+
   public void signal(String name) throws Exception {
     Shell.signal(name, process.pid());
   }

@@ -8,6 +8,7 @@ import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.queue.RunQueue;
 import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.state.State;
 import dev.signalbox.sim.world.Scenario;
@@ -37,7 +38,7 @@ final class LimitRules {
     if (run.state() == RunState.RUNNING) {
       RunQueue queue = state.queue(run.spec().queue()).orElseThrow();
       Violation.unless(
-          queue.running() <= queue.concurrency(),
+          queue.running() <= queue.concurrency() || RunMetadata.of(run).awaitedBy() != null,
           "I8: queue %s runs %s",
           queue.name(),
           queue.running());
@@ -71,18 +72,16 @@ final class LimitRules {
         && state
             .auth()
             .all(NamespacePolicy.KIND)
-            .allMatch(
-                policy ->
-                    !policy.namespace().equals(namespace)
-                        && policy.quota().reservedWorkers().isEmpty()
-                        && run.spec().nestedJobs().isEmpty())
+            .allMatch(policy ->
+                !policy.namespace().equals(namespace)
+                    && policy.quota().reservedWorkers().isEmpty()
+                    && run.spec().nestedJobs().isEmpty())
         && run.spec().tasks().stream()
-            .allMatch(
-                task ->
-                    task.get(TaskOption.POOL).isNone()
-                        && task.get(TaskOption.STATE).isEmpty()
-                        && task.get(TaskOption.RESOURCES).isEmpty()
-                        && task.runsOn().isEmpty());
+            .allMatch(task ->
+                task.get(TaskOption.POOL).isNone()
+                    && task.get(TaskOption.STATE).isEmpty()
+                    && task.get(TaskOption.RESOURCES).isEmpty()
+                    && task.runsOn().isEmpty());
   }
 
   private static void atMost(State state, Run run, Collection<Run> live) {

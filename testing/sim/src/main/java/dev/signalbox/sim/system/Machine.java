@@ -11,6 +11,7 @@ import dev.signalbox.core.machine.Command;
 import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.machine.Event;
 import dev.signalbox.core.queue.QueueCommand;
+import dev.signalbox.core.queue.ReservationRules;
 import dev.signalbox.core.queue.WorkerSlots;
 import dev.signalbox.core.registry.JobChange;
 import dev.signalbox.core.registry.JobDefinition;
@@ -29,6 +30,7 @@ import dev.signalbox.core.state.State;
 import dev.signalbox.jobfile.schedule.ScheduleTimes;
 import dev.signalbox.sim.check.Checker;
 import dev.signalbox.sim.check.RunLog;
+import dev.signalbox.sim.check.WaitRules;
 import dev.signalbox.sim.job.JobGenerator;
 import dev.signalbox.sim.world.Scenario;
 import dev.signalbox.sim.world.Trait;
@@ -49,13 +51,18 @@ import org.jspecify.annotations.Nullable;
  * clock. Commands and finished runs pass through their codecs.
  */
 public final class Machine extends Target {
+  private static final long START_MS = 1_800_000_000_000L;
+
   private final List<Entry> log = new ArrayList<>();
   private final Map<RunId, Run> archive = new TreeMap<>();
   private Consumer<RunEvent> observer = _ -> {};
   private Predicate<List<RunLog.Live>> mayLose = _ -> true;
   private @Nullable Command delayedPlan;
-  private long nowMs = 1_800_000_000_000L;
+  private long nowMs = START_MS;
+  private long progressMs = START_MS;
   private long events;
+  private boolean yielding;
+  private int stalls;
 
   public Machine(Checker checker) {
     super(checker);
@@ -134,6 +141,7 @@ public final class Machine extends Target {
       events += accepted.events().size();
       for (Event event : accepted.events()) {
         if (event instanceof Event.OfRun(RunEvent ofRun)) {
+          progressMs = nowMs;
           observer.accept(ofRun);
         }
       }
@@ -209,6 +217,27 @@ public final class Machine extends Target {
             Violation.unless(
                 command.equals(fill) || events > before, "plan: %s starts nothing", command);
           });
+      checkWaits();
+    }
+  }
+
+  private void checkWaits() {
+    if ((scenario.has(Trait.RESOURCES) || scenario.has(Trait.POOLS))
+        && state().placementRules().isPlannedByLeader()) {
+      yielding = WaitRules.check(state(), nowMs - progressMs >= stallMs());
+    }
+  }
+
+  private long stallMs() {
+    return Math.max(ReservationRules.STALLED_MS_MIN, progressMs - START_MS);
+  }
+
+  /** Lets no attempt end for a while, as if each waited for a task behind a reservation. */
+  public void stallSometimes() {
+    if (yielding && stalls < 2 && !scenario.has(Trait.SCHEDULES) && world.fault(0.05)) {
+      stalls++;
+      world.note("stalled reservation");
+      pass(stallMs());
     }
   }
 
@@ -233,9 +262,8 @@ public final class Machine extends Target {
   public void checkAtEnd() {
     if (world.chance(0.2)) {
       State replayed = new State(scenario.level());
-      log.forEach(
-          entry ->
-              replayed.apply(replayed.index() + 1, entry.timeMs(), entry.commands().getFirst()));
+      log.forEach(entry ->
+          replayed.apply(replayed.index() + 1, entry.timeMs(), entry.commands().getFirst()));
       checker.sameState(RunLog.bytes(replayed));
     }
   }

@@ -28,6 +28,7 @@ public final class ScriptedWorkers extends Workload {
   @Override
   protected void act() {
     machine.pass(STEP_MS);
+    machine.stallSometimes();
     for (RunLog.Live live : checker.history().live()) {
       StopCause stop = live.attempt().stop();
       if (stop.requested()) {

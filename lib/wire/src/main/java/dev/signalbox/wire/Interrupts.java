@@ -1,8 +1,8 @@
-package dev.signalbox.cli.session;
+package dev.signalbox.wire;
 
 import java.lang.reflect.Proxy;
 
-/** Overrides the JVM's default handling of Ctrl-C, which is to exit at once. */
+/** Overrides the JVM's default handling of Ctrl-C and SIGTERM, which is to exit at once. */
 public final class Interrupts {
   private Interrupts() {}
 
@@ -11,6 +11,11 @@ public final class Interrupts {
    * the program as usual.
    */
   public static void onInterrupt(Runnable action) {
+    on("INT", action);
+  }
+
+  /** Like {@link #onInterrupt}, for the signal with this name, such as TERM. */
+  public static void on(String name, Runnable action) {
     try {
       // Use reflection, because javac's warning about sun.misc cannot be suppressed. A shutdown
       // hook, the only alternative, would miss a second Ctrl-C.
@@ -28,7 +33,7 @@ public final class Interrupts {
               });
       signal
           .getMethod("handle", signal, handler)
-          .invoke(null, signal.getConstructor(String.class).newInstance("INT"), proxy);
+          .invoke(null, signal.getConstructor(String.class).newInstance(name), proxy);
     } catch (ReflectiveOperationException e) {
       return;
     }

@@ -1,0 +1,72 @@
+package dev.signalbox.otel;
+
+import io.opentelemetry.sdk.common.CompletableResultCode;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Decides when a failed export is tried again. Only the counter is thread-safe. */
+final class Delivery {
+  private static final Logger LOG = LoggerFactory.getLogger(Delivery.class);
+  private static final Duration TIMEOUT = Duration.ofSeconds(15);
+  private static final Duration PAUSE = Duration.ofSeconds(5);
+
+  /** After this long, a batch is dropped, because the receiver may reject just that one. */
+  private static final Duration RETRIED = Duration.ofMinutes(5);
+
+  enum Result {
+    SENT,
+    LATER,
+    GIVEN_UP
+  }
+
+  private final String signal;
+  private final LongSupplier nanos;
+  private final LongAdder dropped = new LongAdder();
+  private boolean failing;
+  private long failingSinceNs;
+  private long failedNs;
+
+  Delivery(String signal, LongSupplier nanos) {
+    this.nanos = nanos;
+    this.signal = signal;
+  }
+
+  boolean isPaused() {
+    return failing && nanos.getAsLong() - failedNs < PAUSE.toNanos();
+  }
+
+  Result send(Supplier<CompletableResultCode> export) {
+    CompletableResultCode result = export.get().join(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+    if (result.isSuccess()) {
+      failing = false;
+      return Result.SENT;
+    }
+    failedNs = nanos.getAsLong();
+    if (!failing) {
+      failing = true;
+      failingSinceNs = failedNs;
+      LOG.warn(
+          "event=otel-not-sent signal={} reason=\"{}\"",
+          signal,
+          String.valueOf(result.getFailureThrowable()));
+    }
+    if (failedNs - failingSinceNs < RETRIED.toNanos()) {
+      return Result.LATER;
+    }
+    failing = false;
+    return Result.GIVEN_UP;
+  }
+
+  void drop(int count) {
+    dropped.add(count);
+  }
+
+  long dropped() {
+    return dropped.sum();
+  }
+}
