@@ -125,6 +125,17 @@ def test_containers_become_ordinary_tasks_unless_an_argument_would_be_lost(tmp_p
     assert report["exit"] == 0
 
 
+def test_no_task_runs_natively_without_a_required_param(tmp_path):
+    source = """
+        for name, kind in {"required": "string", "optional": ["null", "string"]}.items():
+            with DAG(name, schedule=None, params={"day": Param(None, type=kind)}):
+                BashOperator(task_id=name, bash_command="touch done")
+        """
+    report = import_dags(write_dag(tmp_path, source))
+    in_shim = {note["task"] for note in report["notes"] if "runs in the shim" in note["message"]}
+    assert in_shim == {"required"}
+
+
 def test_each_loss_is_reported_and_stops_no_other_dag(tmp_path):
     source = """
         from airflow.providers.standard.sensors.external_task import ExternalTaskSensor as Wait

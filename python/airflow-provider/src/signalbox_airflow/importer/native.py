@@ -84,6 +84,10 @@ class Native:
             raise NeedsAirflow("it is mapped, or follows a mapped group")
         if V2 and (task.inlets or task.outlets):
             raise NeedsAirflow("Airflow 2 passes inlets and outlets to later tasks in XCom")
+        try:
+            task.dag.params.validate()
+        except Exception:  # noqa: BLE001
+            raise NeedsAirflow("its DAG has a required param, which Airflow checks") from None
         keys = translate()
         keys["strict-references"] = bool(REFERENCE.search(str(keys))) or None
         return keys if "wait-for" in keys else {"artifacts-from": []} | keys
