@@ -190,10 +190,11 @@ public final class OldServer implements ClientInterceptor {
 
   /** Probes for the RunStatistics service, which came in the same release as the filters. */
   private static boolean lacksRunFilters(Channel channel) {
-    return isUnimplemented(() ->
-        RunStatisticsGrpc.newBlockingStub(channel)
-            .withDeadlineAfter(PROBE_SECONDS, TimeUnit.SECONDS)
-            .recent(RecentRunsRequest.getDefaultInstance()));
+    return isUnimplemented(
+        () ->
+            RunStatisticsGrpc.newBlockingStub(channel)
+                .withDeadlineAfter(PROBE_SECONDS, TimeUnit.SECONDS)
+                .recent(RecentRunsRequest.getDefaultInstance()));
   }
 
   private static List<String> ignoredByFirstRelease(Object request) {
@@ -214,10 +215,11 @@ public final class OldServer implements ClientInterceptor {
 
   /** The first two releases report the same version, but only the first lacks the Why call. */
   public static boolean isFirstRelease(Channel channel) {
-    return isUnimplemented(() ->
-        SignalboxGrpc.newBlockingStub(channel)
-            .withDeadlineAfter(PROBE_SECONDS, TimeUnit.SECONDS)
-            .why(GetRequest.getDefaultInstance()));
+    return isUnimplemented(
+        () ->
+            SignalboxGrpc.newBlockingStub(channel)
+                .withDeadlineAfter(PROBE_SECONDS, TimeUnit.SECONDS)
+                .why(GetRequest.getDefaultInstance()));
   }
 
   private static boolean isUnimplemented(Runnable probe) {

@@ -17,9 +17,10 @@ public final class Lockout {
     return state
         .all(ApiToken.KIND)
         .filter(token -> token.revokedMs() == 0 && !token.expiredAt(nowMs))
-        .filter(token ->
-            token.holder().use() == ApiToken.Use.API
-                || token.holder().use() == ApiToken.Use.SESSION)
+        .filter(
+            token ->
+                token.holder().use() == ApiToken.Use.API
+                    || token.holder().use() == ApiToken.Use.SESSION)
         .anyMatch(token -> token.grants(state).allowsEverywhere(Role.ADMIN));
   }
 

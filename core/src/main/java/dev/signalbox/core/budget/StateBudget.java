@@ -220,10 +220,11 @@ public final class StateBudget {
     long liveBytes = bytes(FullName.namespace(job), StateKind.RUNS);
     boolean temporary = fits(job, addedBytes - liveBytes, Purpose.REQUEST);
     return rejection(job, addedBytes, Purpose.REQUEST)
-        .map(why ->
-            temporary
-                ? ErrorCode.LIVE_RUN_LIMIT.message(ErrorCode.STATE_BUDGET_FULL.textOf(why))
-                : why);
+        .map(
+            why ->
+                temporary
+                    ? ErrorCode.LIVE_RUN_LIMIT.message(ErrorCode.STATE_BUDGET_FULL.textOf(why))
+                    : why);
   }
 
   /** Describes an exhausted budget, as a phrase to follow "waits for" or "there is no". */

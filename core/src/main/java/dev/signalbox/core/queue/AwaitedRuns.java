@@ -8,6 +8,7 @@ import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.run.TaskRef;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -52,7 +53,7 @@ public final class AwaitedRuns {
         .ifPresent(run -> step.emit(new RunEvent.RunStarted(run.id(), state.clockMs())));
   }
 
-  private TreeMap<Long, TreeSet<Long>> parentsIn(String queue) {
+  private Map<Long, ? extends SortedSet<Long>> parentsIn(String queue) {
     return byQueue.getOrDefault(queue, new TreeMap<>());
   }
 

@@ -76,9 +76,10 @@ public final class Drains {
   public static boolean isBusy(QueueView state, WorkerId id) {
     return state.worker(id).stream()
         .flatMap(worker -> worker.held().stream())
-        .anyMatch(ref ->
-            !onlyWaits(state.run(ref), ref.task())
-                && !Adoption.isPossible(state.run(ref), ref.task()));
+        .anyMatch(
+            ref ->
+                !onlyWaits(state.run(ref), ref.task())
+                    && !Adoption.isPossible(state.run(ref), ref.task()));
   }
 
   static Decision deregister(Step<? extends QueueView> step, WorkerId worker) {

@@ -133,9 +133,10 @@ public final class QueueDecisions {
 
   private static boolean needsPool(Run run, String pool) {
     return IntStream.range(0, run.tasks().size())
-        .anyMatch(task ->
-            !run.task(task).state().terminal()
-                && run.taskSpec(task).get(TaskOption.POOL).name().equals(pool));
+        .anyMatch(
+            task ->
+                !run.task(task).state().terminal()
+                    && run.taskSpec(task).get(TaskOption.POOL).name().equals(pool));
   }
 
   static Decision expireOutput(Step<? extends QueueView> step, StoredOutput.Expiry expiry) {

@@ -85,10 +85,11 @@ public final class Quotas {
   public Optional<String> lacksForReplacement(String job) {
     String namespace = FullName.namespace(job);
     return storage(usage(namespace))
-        .or(() ->
-            budget.fits(job, 1, StateBudget.Purpose.RUN)
-                ? Optional.empty()
-                : Optional.of(budget.room(namespace)));
+        .or(
+            () ->
+                budget.fits(job, 1, StateBudget.Purpose.RUN)
+                    ? Optional.empty()
+                    : Optional.of(budget.room(namespace)));
   }
 
   /** Describes the exhausted quota that blocks the task. Waits have no quota. */

@@ -353,11 +353,12 @@ public final class ReadyQueues {
 
   private void withdraw(Waiting run) {
     run.beginnings()
-        .forEach((asked, place) -> {
-          Demand demand = demand(asked);
-          demand.remove(run.queueKey(), place);
-          dropIfEmpty(asked, demand);
-        });
+        .forEach(
+            (asked, place) -> {
+              Demand demand = demand(asked);
+              demand.remove(run.queueKey(), place);
+              dropIfEmpty(asked, demand);
+            });
   }
 
   /** The live runs that share a concurrency limit with this submission, if there are any. */

@@ -79,12 +79,13 @@ public final class ReservationRules {
     stalled.forEach(
         each -> byWorker.computeIfAbsent(each.worker().value(), _ -> new ArrayList<>()).add(each));
     return capable.stream()
-        .filter(worker -> {
-          List<Holder> own = byWorker.getOrDefault(worker.id().value(), List.of());
-          Resources all = worker.capacity().resources();
-          return own.size() < worker.slots()
-              && !exceeds(head.asked(), own, Requirements::onWorker, all::get);
-        })
+        .filter(
+            worker -> {
+              List<Holder> own = byWorker.getOrDefault(worker.id().value(), List.of());
+              Resources all = worker.capacity().resources();
+              return own.size() < worker.slots()
+                  && !exceeds(head.asked(), own, Requirements::onWorker, all::get);
+            })
         .toList();
   }
 
@@ -108,12 +109,13 @@ public final class ReservationRules {
       Function<Requirements, Resources> amounts,
       ToLongFunction<String> limit) {
     return amounts.apply(asked).amounts().entrySet().stream()
-        .anyMatch(own ->
-            own.getValue()
-                    + holders.stream()
-                        .mapToLong(each -> amounts.apply(each.asked()).get(own.getKey()))
-                        .sum()
-                > limit.applyAsLong(own.getKey()));
+        .anyMatch(
+            own ->
+                own.getValue()
+                        + holders.stream()
+                            .mapToLong(each -> amounts.apply(each.asked()).get(own.getKey()))
+                            .sum()
+                    > limit.applyAsLong(own.getKey()));
   }
 
   private static int used(Claim claim, List<Holder> holders) {
@@ -127,9 +129,10 @@ public final class ReservationRules {
   private List<Holder> stalled(QueueView view, Reservations.Head head) {
     long readyMs = readySince.computeIfAbsent(head.position(), at -> readyMs(view, at));
     return oldAttempts(view).stream()
-        .filter(each ->
-            nowMs - Math.max(each.assignedMs(), readyMs)
-                >= Math.max(STALLED_MS_MIN, each.assignedMs() - readyMs))
+        .filter(
+            each ->
+                nowMs - Math.max(each.assignedMs(), readyMs)
+                    >= Math.max(STALLED_MS_MIN, each.assignedMs() - readyMs))
         .toList();
   }
 

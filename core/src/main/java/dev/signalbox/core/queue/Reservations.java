@@ -151,9 +151,10 @@ final class Reservations {
   private boolean takesQuotaOf(Head first, Head next) {
     Resources own = first.asked().resources();
     return sharedPayers(first, next).stream()
-        .anyMatch(payer ->
-            !bothFit(
-                own, next.asked().resources(), name -> readyQueues.quotas().free(payer, name)));
+        .anyMatch(
+            payer ->
+                !bothFit(
+                    own, next.asked().resources(), name -> readyQueues.quotas().free(payer, name)));
   }
 
   private static List<String> sharedPayers(Head first, Head next) {
@@ -200,7 +201,8 @@ final class Reservations {
   /** Whether both requests fit together, considering only the resources that both need. */
   private static boolean bothFit(Resources first, Resources next, ToLongFunction<String> free) {
     return next.amounts().keySet().stream()
-        .allMatch(name ->
-            first.get(name) == 0 || first.get(name) + next.get(name) <= free.applyAsLong(name));
+        .allMatch(
+            name ->
+                first.get(name) == 0 || first.get(name) + next.get(name) <= free.applyAsLong(name));
   }
 }

@@ -38,12 +38,13 @@ public final class UnmetRequests {
 
   private static List<List<Object>> requests(JobSpec job) {
     return job.tasks().stream()
-        .map(task ->
-            List.of(
-                task.name(),
-                task.get(TaskOption.RESOURCES),
-                task.get(TaskOption.MEMORY_MAX),
-                task.runsOn()))
+        .map(
+            task ->
+                List.of(
+                    task.name(),
+                    task.get(TaskOption.RESOURCES),
+                    task.get(TaskOption.MEMORY_MAX),
+                    task.runsOn()))
         .toList();
   }
 

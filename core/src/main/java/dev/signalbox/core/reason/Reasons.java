@@ -124,12 +124,13 @@ public final class Reasons {
           "",
           group
               .map(this::full)
-              .or(() ->
-                  IntStream.range(0, run.tasks().size())
-                      .filter(task -> run.task(task).state() == TaskState.READY)
-                      .mapToObj(this::limit)
-                      .flatMap(Optional::stream)
-                      .findFirst())
+              .or(
+                  () ->
+                      IntStream.range(0, run.tasks().size())
+                          .filter(task -> run.task(task).state() == TaskState.READY)
+                          .mapToObj(this::limit)
+                          .flatMap(Optional::stream)
+                          .findFirst())
               .orElseGet(this::slot));
     }
   }
@@ -148,10 +149,11 @@ public final class Reasons {
   private Stream<String> inQueue(String queue, RunState now) {
     return state.runs().values().stream()
         .filter(other -> other.state() == now && other.spec().queue().equals(queue))
-        .map(other ->
-            visible.test(other.spec().name())
-                ? other.id() + " " + other.spec().name()
-                : "runs of other namespaces")
+        .map(
+            other ->
+                visible.test(other.spec().name())
+                    ? other.id() + " " + other.spec().name()
+                    : "runs of other namespaces")
         .distinct();
   }
 
@@ -227,10 +229,12 @@ public final class Reasons {
   private Optional<String> resources(int task) {
     return shortages
         .inUse(run, task)
-        .or(() ->
-            shortages
-                .reservedFor(run, task, state.placementRules().reservations(state, state.clockMs()))
-                .map(this::reservation));
+        .or(
+            () ->
+                shortages
+                    .reservedFor(
+                        run, task, state.placementRules().reservations(state, state.clockMs()))
+                    .map(this::reservation));
   }
 
   private String reservation(TaskRef holder) {
@@ -256,17 +260,21 @@ public final class Reasons {
     return claims.stream()
         .filter(claim -> !state.readyQueues().pools().hasRoom(claim))
         .findFirst()
-        .or(() ->
-            claims.stream()
-                .filter(claim -> hasWorker && claim.kind() == Claim.Kind.POOL)
-                .findFirst())
-        .map(claim ->
-            switch (claim.kind()) {
-              case JOB ->
-                  "waits for other tasks: at most " + claim.slots() + " of its job run at a time";
-              case STATE -> "waits for the same task of another run, which uses its state";
-              case POOL -> pool(claim);
-            });
+        .or(
+            () ->
+                claims.stream()
+                    .filter(claim -> hasWorker && claim.kind() == Claim.Kind.POOL)
+                    .findFirst())
+        .map(
+            claim ->
+                switch (claim.kind()) {
+                  case JOB ->
+                      "waits for other tasks: at most "
+                          + claim.slots()
+                          + " of its job run at a time";
+                  case STATE -> "waits for the same task of another run, which uses its state";
+                  case POOL -> pool(claim);
+                });
   }
 
   private String pool(Claim claim) {

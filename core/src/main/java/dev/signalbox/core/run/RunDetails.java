@@ -168,11 +168,12 @@ public record RunDetails(
 
   static Map<String, String> withPrefix(String prefix, Map<String, String> map) {
     Map<String, String> found = new TreeMap<>();
-    map.forEach((key, value) -> {
-      if (key.startsWith(prefix)) {
-        found.put(key.substring(prefix.length()), value);
-      }
-    });
+    map.forEach(
+        (key, value) -> {
+          if (key.startsWith(prefix)) {
+            found.put(key.substring(prefix.length()), value);
+          }
+        });
     return found;
   }
 

@@ -275,10 +275,11 @@ public final class RunRules {
   /** Skips a loop or a nested job that would let later tasks run without an approval. */
   private boolean endsUnapproved(int task) {
     Optional<String> approval = context.rules().recovery().missingApproval(run, task);
-    approval.ifPresent(name ->
-        emit(
-            new RunEvent.TaskEnded(
-                run.id(), task, TaskState.SKIPPED, name + " was not approved", nowMs, true)));
+    approval.ifPresent(
+        name ->
+            emit(
+                new RunEvent.TaskEnded(
+                    run.id(), task, TaskState.SKIPPED, name + " was not approved", nowMs, true)));
     return approval.isPresent();
   }
 
@@ -305,8 +306,9 @@ public final class RunRules {
     return run.submission().origin().reuse() != null
         && run.taskSpec(task).needs().stream()
             .map(run.spec()::indexOf)
-            .anyMatch(part ->
-                Reuse.isLeftOut(run, part) || (standsForOthers(part) && hasPartLeftOut(part)));
+            .anyMatch(
+                part ->
+                    Reuse.isLeftOut(run, part) || (standsForOthers(part) && hasPartLeftOut(part)));
   }
 
   private void start(int task) {

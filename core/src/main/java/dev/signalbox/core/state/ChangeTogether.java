@@ -104,10 +104,13 @@ public record ChangeTogether(List<Command> commands, ChangeSettings settings) im
               .values()
               .get(kind, name)
               .<Event>map(ValueEvent.ValueShared::new)
-              .or(() ->
-                  Optional.ofNullable(text)
-                      .map(given ->
-                          new ValueEvent.ValueGone(new SharedValue(kind, name, given, author, 0))));
+              .or(
+                  () ->
+                      Optional.ofNullable(text)
+                          .map(
+                              given ->
+                                  new ValueEvent.ValueGone(
+                                      new SharedValue(kind, name, given, author, 0))));
       default -> Optional.empty();
     };
   }

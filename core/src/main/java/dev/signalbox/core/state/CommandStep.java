@@ -91,11 +91,17 @@ final class CommandStep implements Step<State> {
       jobs.forEach(job -> JobChanges.changed(this, job.name(), before));
       gone.forEach(job -> JobChanges.changed(this, job, before));
       gone.forEach(this::discardWorkingCopies);
-      jobs.forEach(job ->
-          before.get(job.name()).ifPresent(old -> UnmetRequests.correct(this, job, old.spec())));
-      jobs.forEach(job ->
-          TaskStateDecisions.renameTasks(
-              this, job.name(), () -> before.renamesTo(job.spec(), job.metadata().renamedFrom())));
+      jobs.forEach(
+          job ->
+              before
+                  .get(job.name())
+                  .ifPresent(old -> UnmetRequests.correct(this, job, old.spec())));
+      jobs.forEach(
+          job ->
+              TaskStateDecisions.renameTasks(
+                  this,
+                  job.name(),
+                  () -> before.renamesTo(job.spec(), job.metadata().renamedFrom())));
     } else if (event instanceof RegistryEvent.JobRenamed(String from, String to)) {
       TaskStateDecisions.renameJob(this, from, to);
     } else if (event instanceof ScheduleEvent.BackfillChanged changed) {

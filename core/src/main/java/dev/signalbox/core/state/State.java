@@ -522,11 +522,12 @@ public final class State implements AttemptView, LineageView, SettingView {
             != LevelRules.at(newLevels.active()).placement().isPlannedByLeader();
     List<Run> moving =
         runs.all().values().stream()
-            .filter(run ->
-                held(run) != newJobs.holds(run)
-                    || (run.state() == RunState.QUEUED && reordersQueued)
-                    || !limits(run.submission())
-                        .equals(admission.limitsOf(run.submission(), newJobs)))
+            .filter(
+                run ->
+                    held(run) != newJobs.holds(run)
+                        || (run.state() == RunState.QUEUED && reordersQueued)
+                        || !limits(run.submission())
+                            .equals(admission.limitsOf(run.submission(), newJobs)))
             .toList();
     moving.forEach(indexes::delist);
     jobs = newJobs;
@@ -555,10 +556,11 @@ public final class State implements AttemptView, LineageView, SettingView {
     Set<String> seen = new TreeSet<>();
     Stream.concat(change.removed().stream(), change.added().stream())
         .filter(each -> seen.add(each.kind().tag() + " " + each.key()))
-        .forEach(each -> {
-          settings.get(each.kind(), each.key()).ifPresent(old -> charge(old, -1));
-          after.get(each.kind(), each.key()).ifPresent(next -> charge(next, 1));
-        });
+        .forEach(
+            each -> {
+              settings.get(each.kind(), each.key()).ifPresent(old -> charge(old, -1));
+              after.get(each.kind(), each.key()).ifPresent(next -> charge(next, 1));
+            });
   }
 
   private void changeValue(SharedValue value, boolean removed) {

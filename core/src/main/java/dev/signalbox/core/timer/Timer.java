@@ -60,9 +60,10 @@ public record Timer(long timeMs, long run, int task, Kind kind) implements Compa
       return Optional.empty();
     }
     return task.live()
-        .filter(a ->
-            (a.state() == AttemptState.RUNNING || Requeue.waitsForStore(a))
-                && a.stop() == StopCause.NONE)
+        .filter(
+            a ->
+                (a.state() == AttemptState.RUNNING || Requeue.waitsForStore(a))
+                    && a.stop() == StopCause.NONE)
         .map(a -> beganMs(spec, task, a) + spec.attemptMs())
         .map(timeMs -> new Timer(timeMs, id, index, Timer.Kind.ATTEMPT_TIMEOUT));
   }

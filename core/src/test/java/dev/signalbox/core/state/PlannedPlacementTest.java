@@ -166,10 +166,11 @@ class PlannedPlacementTest {
     List<TaskSpec> tasks =
         IntStream.rangeClosed(0, random.nextInt(3))
             .mapToObj(i -> anyTask(i, random))
-            .map(task ->
-                sizedInPools || task.get(TaskOption.POOL).isNone()
-                    ? task
-                    : task.with(TaskOption.RESOURCES, Resources.NONE))
+            .map(
+                task ->
+                    sizedInPools || task.get(TaskOption.POOL).isNone()
+                        ? task
+                        : task.with(TaskOption.RESOURCES, Resources.NONE))
             .toList();
     var job =
         new JobSpec(

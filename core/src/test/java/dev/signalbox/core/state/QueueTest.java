@@ -38,8 +38,9 @@ class QueueTest {
   /** Fills these workers' slots, and returns the runs whose tasks were assigned. */
   private List<Long> place(WorkerId... workers) {
     return story.accept(new AttemptCommand.FillSlots(List.of(workers))).events().stream()
-        .map(event ->
-            event instanceof Event.OfRun(RunEvent.AttemptAssigned e) ? e.run().value() : 0L)
+        .map(
+            event ->
+                event instanceof Event.OfRun(RunEvent.AttemptAssigned e) ? e.run().value() : 0L)
         .filter(run -> run > 0)
         .toList();
   }

@@ -141,6 +141,7 @@ final class StateText {
       case RunEvent.TaskReady e -> "TaskReady(" + e.task() + after(e.notBeforeMs()) + ")";
       case RunEvent.ChildrenChanged e -> "ChildrenChanged(" + e.task() + ")";
       case RunEvent.InputsRead _ -> "InputsRead";
+      case RunEvent.RequestsChanged _ -> "RequestsChanged";
       case RunEvent.StateRead e -> "StateRead(" + e.task() + ")";
       case RunEvent.TaskDue e -> "TaskDue(" + e.task() + ")";
       case RunEvent.TaskEnded e ->

@@ -64,23 +64,26 @@ final class AwsSecretsClient implements StoreClient {
         .region(Region.of(settings.region()))
         .credentialsProvider(AnonymousCredentialsProvider.create())
         .defaultsMode(DefaultsMode.STANDARD)
-        .overrideConfiguration(all ->
-            all.defaultProfileFile(ProfileFile.aggregator().build())
-                .retryStrategy(AwsRetryStrategy.doNotRetry())
-                .apiCallTimeout(TIMEOUT));
+        .overrideConfiguration(
+            all ->
+                all.defaultProfileFile(ProfileFile.aggregator().build())
+                    .retryStrategy(AwsRetryStrategy.doNotRetry())
+                    .apiCallTimeout(TIMEOUT));
   }
 
   @Override
   public Session login(String role, String token, String name) throws StoreException {
     Credentials assumed =
-        call(() ->
-            sts.assumeRoleWithWebIdentity(request ->
-                    request
-                        .roleArn(role)
-                        .webIdentityToken(token)
-                        .durationSeconds(SESSION_SECONDS)
-                        .roleSessionName(name))
-                .credentials());
+        call(
+            () ->
+                sts.assumeRoleWithWebIdentity(
+                        request ->
+                            request
+                                .roleArn(role)
+                                .webIdentityToken(token)
+                                .durationSeconds(SESSION_SECONDS)
+                                .roleSessionName(name))
+                    .credentials());
     var credentials =
         StaticCredentialsProvider.create(
             AwsSessionCredentials.create(
@@ -88,10 +91,11 @@ final class AwsSecretsClient implements StoreClient {
     return path -> {
       String value =
           call(() ->
-                  secrets.getSecretValue(request ->
-                      request
-                          .secretId(path)
-                          .overrideConfiguration(own -> own.credentialsProvider(credentials))))
+                  secrets.getSecretValue(
+                      request ->
+                          request
+                              .secretId(path)
+                              .overrideConfiguration(own -> own.credentialsProvider(credentials))))
               .secretString();
       if (value == null) {
         throw StoreException.rejected("the secret is binary; store it as text");

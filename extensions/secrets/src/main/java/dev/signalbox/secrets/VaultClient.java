@@ -222,10 +222,11 @@ final class VaultClient implements StoreClient {
     } catch (ExecutionException e) {
       throw StoreException.unavailable(
           ClusterTrust.rejection(e)
-              .map(why ->
-                  "its certificate is not accepted ("
-                      + why
-                      + "); a private CA needs --store-ca-cert")
+              .map(
+                  why ->
+                      "its certificate is not accepted ("
+                          + why
+                          + "); a private CA needs --store-ca-cert")
               .orElse(
                   e.getCause() instanceof ConnectException
                       ? "cannot connect to " + address

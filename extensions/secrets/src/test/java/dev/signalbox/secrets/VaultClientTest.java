@@ -8,6 +8,7 @@ import com.sun.net.httpserver.HttpServer;
 import dev.signalbox.core.auth.SecretStore;
 import dev.signalbox.server.security.identity.StoreClient;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CountDownLatch;
@@ -31,7 +32,7 @@ class VaultClientTest {
 
   @BeforeEach
   void start() throws Exception {
-    server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.createContext(
         "/v1/",
         standby -> {

@@ -33,10 +33,11 @@ record GroupCalls(AuthStore store) {
         store
             .now()
             .get(GroupBinding.KIND, group)
-            .orElseThrow(() ->
-                AuthErrors.notFound(
-                    "group %s has no roles; see: signalbox auth group list"
-                        .formatted(Quoting.quote(group))));
+            .orElseThrow(
+                () ->
+                    AuthErrors.notFound(
+                        "group %s has no roles; see: signalbox auth group list"
+                            .formatted(Quoting.quote(group))));
     store.update(GroupBinding.KIND, group, _ -> Optional.empty());
     return message(binding);
   }

@@ -107,12 +107,13 @@ record Administration(Cluster cluster, Replica replica, OtherServers others, Con
         .state()
         .auth()
         .get(NodeIdentity.KIND, id)
-        .ifPresent(known ->
-            replica
-                .commands()
-                .propose(new ChangeSettings(List.of(known), List.of(known.revoke())))
-                .toCompletableFuture()
-                .join());
+        .ifPresent(
+            known ->
+                replica
+                    .commands()
+                    .propose(new ChangeSettings(List.of(known), List.of(known.revoke())))
+                    .toCompletableFuture()
+                    .join());
     if (replica.policy().drained().contains(id)) {
       drain(id, false, Duration.ZERO);
     }

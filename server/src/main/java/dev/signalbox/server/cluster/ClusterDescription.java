@@ -109,13 +109,14 @@ public final class ClusterDescription {
               timeMs -> each.setDrainDeadline(Timestamps.fromMillis(timeMs + state.aheadMs())));
       readyQueues
           .worker(worker.id())
-          .ifPresent(known ->
-              each.addAllOsUsers(known.capabilities().users())
-                  .addAllResources(
-                      ResourceMessages.usage(known.used(), known.capacity().resources()))
-                  .setEnforcement(known.capacity().enforcement())
-                  .addAllProblems(known.capabilities().problems())
-                  .addAllReservedFor(readyQueues.quotas().access().reservedFor(known)));
+          .ifPresent(
+              known ->
+                  each.addAllOsUsers(known.capabilities().users())
+                      .addAllResources(
+                          ResourceMessages.usage(known.used(), known.capacity().resources()))
+                      .setEnforcement(known.capacity().enforcement())
+                      .addAllProblems(known.capabilities().problems())
+                      .addAllReservedFor(readyQueues.quotas().access().reservedFor(known)));
       worker.attempts().forEach(attempt -> each.addAttempts(attempt.toString()));
       worker.silentNs().ifPresent(silent -> each.setSilent(Durations.fromNanos(silent)));
     }
@@ -126,12 +127,13 @@ public final class ClusterDescription {
     ClusterInfo.Builder info = ClusterInfo.newBuilder();
     members
         .all()
-        .forEach(member ->
-            info.addMembersBuilder()
-                .setId(member.id())
-                .setAddress(member.address())
-                .setLeads(leader.filter(member.id()::equals).isPresent())
-                .setVotes(members.voters().contains(member)));
+        .forEach(
+            member ->
+                info.addMembersBuilder()
+                    .setId(member.id())
+                    .setAddress(member.address())
+                    .setLeads(leader.filter(member.id()::equals).isPresent())
+                    .setVotes(members.voters().contains(member)));
     return info;
   }
 

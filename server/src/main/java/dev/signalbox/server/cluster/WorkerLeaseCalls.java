@@ -80,9 +80,11 @@ public final class WorkerLeaseCalls {
       Uncaught.watch(
           send(ownRequest(), 0)
               .lease()
-              .thenAccept(lease ->
-                  lease.ifPresent(
-                      length -> workers.extendLease(workers.own(), askedNs + length.toNanos()))));
+              .thenAccept(
+                  lease ->
+                      lease.ifPresent(
+                          length ->
+                              workers.extendLease(workers.own(), askedNs + length.toNanos()))));
     }
   }
 
@@ -203,7 +205,8 @@ public final class WorkerLeaseCalls {
       replica.leases().signOff(id);
     }
     long index = replica.index();
-    return lease.thenApply(granted ->
-        RenewResponse.newBuilder().setLeaseMs(granted.toMillis()).setIndex(index).build());
+    return lease.thenApply(
+        granted ->
+            RenewResponse.newBuilder().setLeaseMs(granted.toMillis()).setIndex(index).build());
   }
 }

@@ -155,11 +155,12 @@ public record AttemptOrder(
       return files;
     }
     Map<String, byte[]> assets = new TreeMap<>();
-    files.forEach((path, bytes) -> {
-      if (path.startsWith(ASSETS_PART + "/")) {
-        assets.put(path.substring(ASSETS_PART.length() + 1), bytes);
-      }
-    });
+    files.forEach(
+        (path, bytes) -> {
+          if (path.startsWith(ASSETS_PART + "/")) {
+            assets.put(path.substring(ASSETS_PART.length() + 1), bytes);
+          }
+        });
     return assets;
   }
 
@@ -215,16 +216,17 @@ public record AttemptOrder(
     }
     Values.of(params)
         .texts()
-        .forEach((name, value) -> {
-          // Skip names with a dot: other tasks' outputs are passed only through task.env().
-          if (name.equals(ASSETS)) {
-            env.put(name, value);
-          } else if (ValueNames.isVariable(name)) {
-            env.put(VariableReferences.ENVIRONMENT + ValueNames.nameOfVariable(name), value);
-          } else if (!name.contains(".")) {
-            env.put("SIGNALBOX_PARAM_" + name, value);
-          }
-        });
+        .forEach(
+            (name, value) -> {
+              // Skip names with a dot: other tasks' outputs are passed only through task.env().
+              if (name.equals(ASSETS)) {
+                env.put(name, value);
+              } else if (ValueNames.isVariable(name)) {
+                env.put(VariableReferences.ENVIRONMENT + ValueNames.nameOfVariable(name), value);
+              } else if (!name.contains(".")) {
+                env.put("SIGNALBOX_PARAM_" + name, value);
+              }
+            });
     env.putAll(task.env());
     env.remove(Container.LOGIN_VARIABLE);
     return env;

@@ -263,13 +263,14 @@ final class AttemptCredentials {
     Thread thread =
         Thread.ofVirtual()
             .name("credentials-" + key)
-            .unstarted(() -> {
-              try {
-                work.run();
-              } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-              }
-            });
+            .unstarted(
+                () -> {
+                  try {
+                    work.run();
+                  } catch (InterruptedException e) {
+                    Thread.currentThread().interrupt();
+                  }
+                });
     holder.thread = thread;
     thread.start();
   }

@@ -102,9 +102,11 @@ record EndReports(
       outputs
           .filter(TaskEvent::isOutput)
           .texts()
-          .forEach((name, text) ->
-              all.putText(
-                  name.replaceFirst("^(" + TaskEvent.OUTPUT + ")_0\\p{XDigit}{3,}$", "$1"), text));
+          .forEach(
+              (name, text) ->
+                  all.putText(
+                      name.replaceFirst("^(" + TaskEvent.OUTPUT + ")_0\\p{XDigit}{3,}$", "$1"),
+                      text));
       return end.with(end.outcome().with(all.build()), end.datasets());
     }
   }

@@ -30,14 +30,14 @@ record HeapExhaustion(long limitBytes, @Nullable Path output) {
   /** Enough for the stack trace that follows the message. */
   private static final int TAIL_BYTES = 16 * 1024;
 
-  private record Runtime(String name, String message, String advice) {}
+  private record Platform(String name, String message, String advice) {}
 
-  private static final List<Runtime> RUNTIMES =
+  private static final List<Platform> RUNTIMES =
       List.of(
-          new Runtime("Node.js", "JavaScript heap out of memory", ", or --max-old-space-size"),
-          new Runtime("Java", "OutOfMemoryError: Java heap space", ", or -XX:MaxRAMPercentage"),
-          new Runtime("Java", "OutOfMemoryError: GC overhead", ", or -XX:MaxRAMPercentage"),
-          new Runtime("DuckDB", "Out of Memory Error", ""));
+          new Platform("Node.js", "JavaScript heap out of memory", ", or --max-old-space-size"),
+          new Platform("Java", "OutOfMemoryError: Java heap space", ", or -XX:MaxRAMPercentage"),
+          new Platform("Java", "OutOfMemoryError: GC overhead", ", or -XX:MaxRAMPercentage"),
+          new Platform("DuckDB", "Out of Memory Error", ""));
 
   static HeapExhaustion of(Held attempt, TaskSpec task, WorkerContext.OutputFiles files) {
     long limitBytes = TaskResources.of(attempt.run(), attempt.task()).get(Resources.MEMORY);
@@ -60,12 +60,14 @@ record HeapExhaustion(long limitBytes, @Nullable Path output) {
     return RUNTIMES.stream()
         .filter(runtime -> text.contains(runtime.message()))
         .findFirst()
-        .map(runtime ->
-            outcome
-                .withNote(
-                    "out of memory: %s gets a part of resources.memory, which is %s; raise that%s"
-                        .formatted(runtime.name(), ByteSizes.text(limitBytes), runtime.advice()))
-                .withUsage(new Usage(usage.peakMemoryBytes(), usage.cpuMs(), true)))
+        .map(
+            runtime ->
+                outcome
+                    .withNote(
+                        "out of memory: %s gets a part of resources.memory, which is %s; raise that%s"
+                            .formatted(
+                                runtime.name(), ByteSizes.text(limitBytes), runtime.advice()))
+                    .withUsage(new Usage(usage.peakMemoryBytes(), usage.cpuMs(), true)))
         .orElse(outcome);
   }
 

@@ -134,17 +134,18 @@ public final class Worker implements WorkerPort, AttemptListener {
   public void stop(Effect.StopAttempt stop) {
     context
         .orders()
-        .execute(() -> {
-          delayed.remove(stop.key());
-          // The engine now kills the attempt when the stop's grace period ends.
-          deadlines.end(stop.key());
-          Engine engine = enginesByAttempt.get(stop.key());
-          if (engine == null) {
-            ended(stop.key(), Engine.StopReason.of(stop.cause()).outcome(""), 0, 0);
-          } else {
-            engine.stop(stop.key(), Engine.StopReason.of(stop.cause()), stop.graceMs());
-          }
-        });
+        .execute(
+            () -> {
+              delayed.remove(stop.key());
+              // The engine now kills the attempt when the stop's grace period ends.
+              deadlines.end(stop.key());
+              Engine engine = enginesByAttempt.get(stop.key());
+              if (engine == null) {
+                ended(stop.key(), Engine.StopReason.of(stop.cause()).outcome(""), 0, 0);
+              } else {
+                engine.stop(stop.key(), Engine.StopReason.of(stop.cause()), stop.graceMs());
+              }
+            });
   }
 
   @Override
@@ -155,33 +156,35 @@ public final class Worker implements WorkerPort, AttemptListener {
   private void drop(AttemptKey key, BiConsumer<Engine, AttemptKey> how) {
     context
         .orders()
-        .execute(() -> {
-          delayed.remove(key);
-          ending.remove(key);
-          startedMs.remove(key);
-          waits.remove(key);
-          masks.remove(key);
-          lookups.ifPresent(all -> all.remove(key));
-          large.forget(key);
-          credentials.ifPresent(all -> all.remove(key));
-          deadlines.end(key);
-          endReports.remove(key);
-          reports.forget(key);
-          Engine engine = enginesByAttempt.remove(key);
-          if (engine != null) {
-            how.accept(engine, key);
-          }
-        });
+        .execute(
+            () -> {
+              delayed.remove(key);
+              ending.remove(key);
+              startedMs.remove(key);
+              waits.remove(key);
+              masks.remove(key);
+              lookups.ifPresent(all -> all.remove(key));
+              large.forget(key);
+              credentials.ifPresent(all -> all.remove(key));
+              deadlines.end(key);
+              endReports.remove(key);
+              reports.forget(key);
+              Engine engine = enginesByAttempt.remove(key);
+              if (engine != null) {
+                how.accept(engine, key);
+              }
+            });
   }
 
   @Override
   public CompletionStage<InputTaken> input(AttemptKey key, InputPart part) {
     return CompletableFuture.supplyAsync(
             () -> Optional.ofNullable(enginesByAttempt.get(key)), context.orders())
-        .thenCompose(engine ->
-            engine.isPresent()
-                ? engine.get().input(key, part)
-                : CompletableFuture.completedStage(part.notTaken()));
+        .thenCompose(
+            engine ->
+                engine.isPresent()
+                    ? engine.get().input(key, part)
+                    : CompletableFuture.completedStage(part.notTaken()));
   }
 
   private void recover(List<Held> held, LeasePeriod period) {
@@ -381,11 +384,12 @@ public final class Worker implements WorkerPort, AttemptListener {
   private void resume(Held attempt, Runnable step) {
     context
         .orders()
-        .execute(() -> {
-          if (delayed.remove(attempt.key())) {
-            step.run();
-          }
-        });
+        .execute(
+            () -> {
+              if (delayed.remove(attempt.key())) {
+                step.run();
+              }
+            });
   }
 
   private @Nullable Engine engineOf(Held attempt) {
@@ -458,13 +462,14 @@ public final class Worker implements WorkerPort, AttemptListener {
   private void stopUnassigned(AttemptKey key) {
     context
         .orders()
-        .execute(() -> {
-          Engine engine = enginesByAttempt.get(key);
-          if (engine != null && !engine.isShared()) {
-            LOG.warn("event=stranger-stopped attempt={}", key);
-            engine.stop(key, Engine.StopReason.CANCEL, 0);
-          }
-        });
+        .execute(
+            () -> {
+              Engine engine = enginesByAttempt.get(key);
+              if (engine != null && !engine.isShared()) {
+                LOG.warn("event=stranger-stopped attempt={}", key);
+                engine.stop(key, Engine.StopReason.CANCEL, 0);
+              }
+            });
   }
 
   private void reportEnded(AttemptCommand.ReportEnded end) {

@@ -107,10 +107,11 @@ final class ResourceWatch {
   }
 
   private void remove(Cgroup cgroup, int tries) {
-    blocking.submit(_ ->
-        cgroup.remove() || tries == 0
-            ? () -> {}
-            : () -> timers.after(LIMITED_MS, () -> remove(cgroup, tries - 1)));
+    blocking.submit(
+        _ ->
+            cgroup.remove() || tries == 0
+                ? () -> {}
+                : () -> timers.after(LIMITED_MS, () -> remove(cgroup, tries - 1)));
   }
 
   private void tickIn(long delayMs) {

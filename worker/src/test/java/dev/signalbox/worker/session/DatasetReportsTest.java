@@ -101,10 +101,11 @@ final class DatasetReportsTest {
           public CompletableFuture<Decision> report(Command command) {
             return Entry.rejectionAt(FeatureLevel.L3, command)
                 .map(CompletableFuture::completedFuture)
-                .orElseGet(() -> {
-                  accepted.add((AttemptCommand.ReportEnded) command);
-                  return new CompletableFuture<>();
-                });
+                .orElseGet(
+                    () -> {
+                      accepted.add((AttemptCommand.ReportEnded) command);
+                      return new CompletableFuture<>();
+                    });
           }
 
           @Override

@@ -131,11 +131,12 @@ final class RunFollowing implements InterruptPolicy.Actions {
     Thread.ofPlatform()
         .daemon()
         .name("leave")
-        .start(() -> {
-          if (slept(time) && latestExitRequest() == mine) {
-            leave();
-          }
-        });
+        .start(
+            () -> {
+              if (slept(time) && latestExitRequest() == mine) {
+                leave();
+              }
+            });
   }
 
   private synchronized long nextExitRequest() {
@@ -160,10 +161,11 @@ final class RunFollowing implements InterruptPolicy.Actions {
     Thread closing =
         Thread.ofPlatform()
             .daemon()
-            .start(() -> {
-              view.close();
-              flush(context.terminal());
-            });
+            .start(
+                () -> {
+                  view.close();
+                  flush(context.terminal());
+                });
     try {
       closing.join(500);
     } catch (InterruptedException e) {

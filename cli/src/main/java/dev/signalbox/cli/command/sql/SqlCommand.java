@@ -143,10 +143,11 @@ public final class SqlCommand extends ClientCommand {
 
   private static int once(SqlRuns runs, String program) {
     boolean[] interrupted = new boolean[1];
-    Interrupts.onInterrupt(() -> {
-      interrupted[0] = true;
-      runs.cancel();
-    });
+    Interrupts.onInterrupt(
+        () -> {
+          interrupted[0] = true;
+          runs.cancel();
+        });
     int code = Outcomes.exitCode(runs.status(program));
     return interrupted[0] ? ExitCode.INTERRUPTED : code;
   }
@@ -184,9 +185,10 @@ public final class SqlCommand extends ClientCommand {
     String name = dialect;
     if (name != null) {
       return Dialect.named(name)
-          .orElseThrow(() ->
-              CliException.invalid(
-                  "--dialect", name, "one of " + String.join(", ", Dialect.labels())));
+          .orElseThrow(
+              () ->
+                  CliException.invalid(
+                      "--dialect", name, "one of " + String.join(", ", Dialect.labels())));
     }
     if (datasource.equals(Datasource.DEFAULT)) {
       return Dialect.DUCKDB;

@@ -130,22 +130,24 @@ final class RealTestServer implements JobTestServer {
   private void set(Session session, TestEnvironment values) {
     values
         .variables()
-        .forEach((name, text) ->
-            session.call(VariableServiceGrpc.getSetMethod(), value(name, expand(text))));
+        .forEach(
+            (name, text) ->
+                session.call(VariableServiceGrpc.getSetMethod(), value(name, expand(text))));
     values
         .secrets()
         .forEach((name, text) -> session.call(SecretServiceGrpc.getSetMethod(), value(name, text)));
     values
         .datasources()
-        .forEach((name, source) ->
-            session.call(
-                DataSourceServiceGrpc.getSetDataSourceMethod(),
-                SetDataSourceRequest.newBuilder()
-                    .setName(name)
-                    .setUrl(absolute(expand(source.url())))
-                    .setUser(source.user())
-                    .setPasswordSecret(source.passwordSecret())
-                    .build()));
+        .forEach(
+            (name, source) ->
+                session.call(
+                    DataSourceServiceGrpc.getSetDataSourceMethod(),
+                    SetDataSourceRequest.newBuilder()
+                        .setName(name)
+                        .setUrl(absolute(expand(source.url())))
+                        .setUser(source.user())
+                        .setPasswordSecret(source.passwordSecret())
+                        .build()));
   }
 
   @Override
@@ -338,10 +340,11 @@ final class RealTestServer implements JobTestServer {
             .putAllInputs(end.values())
             .build();
     try (Session session = Session.openQuietly(context, target)) {
-      session.call(stub ->
-          end.outcome().state() == AttemptState.SUCCEEDED
-              ? stub.approve(answer)
-              : stub.reject(answer));
+      session.call(
+          stub ->
+              end.outcome().state() == AttemptState.SUCCEEDED
+                  ? stub.approve(answer)
+                  : stub.reject(answer));
     } catch (CliException e) {
       throw e.exitCode() == ExitCode.USAGE
           ? new IllegalArgumentException("task " + task + ": " + e.line(), e)
@@ -357,8 +360,9 @@ final class RealTestServer implements JobTestServer {
       states.put(task.getName(), task.getState());
       values.put(task.getName(), task.getValuesMap());
       task.getAttemptsList()
-          .forEach(attempt ->
-              starts.add(Map.entry(Times.instant(attempt.getCreateTime()), task.getName())));
+          .forEach(
+              attempt ->
+                  starts.add(Map.entry(Times.instant(attempt.getCreateTime()), task.getName())));
     }
     List<String> order =
         starts.stream().sorted(Map.Entry.comparingByKey()).map(Map.Entry::getValue).toList();

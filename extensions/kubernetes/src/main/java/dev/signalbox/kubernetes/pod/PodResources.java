@@ -27,16 +27,17 @@ final class PodResources {
     Map<String, Quantity> limits = new TreeMap<>();
     Map<String, Quantity> requests = new TreeMap<>();
     all.amounts()
-        .forEach((name, amount) -> {
-          if (!isKnownToKubernetes(inKubernetes(name))) {
-            return;
-          }
-          var quantity = new Quantity(amount + (name.equals(Resources.CPUS) ? "m" : ""));
-          limits.put(inKubernetes(name), quantity);
-          if (asked.get(name) > 0) {
-            requests.put(inKubernetes(name), quantity);
-          }
-        });
+        .forEach(
+            (name, amount) -> {
+              if (!isKnownToKubernetes(inKubernetes(name))) {
+                return;
+              }
+              var quantity = new Quantity(amount + (name.equals(Resources.CPUS) ? "m" : ""));
+              limits.put(inKubernetes(name), quantity);
+              if (asked.get(name) > 0) {
+                requests.put(inKubernetes(name), quantity);
+              }
+            });
     if (!limits.isEmpty()) {
       main.editOrNewResources().addToLimits(limits).addToRequests(requests).endResources();
     }

@@ -71,10 +71,11 @@ public final class IdentityKeys {
             "identity",
             Type.anyOf(Type.STRING, TABLE.type()),
             "[Identity tokens](../guides/identity.md) for the task: an audience, whose token is in the file `$SIGNALBOX_IDENTITY_FILE`, or a [map](#identity).")
-        .from(task ->
-            task.get(TaskOption.IDENTITY).isNone()
-                ? null
-                : TABLE.write(task.get(TaskOption.IDENTITY)));
+        .from(
+            task ->
+                task.get(TaskOption.IDENTITY).isNone()
+                    ? null
+                    : TABLE.write(task.get(TaskOption.IDENTITY)));
   }
 
   /** Reads {@code identity}, and adds the AWS and Azure SDK variables to {@code env}. */

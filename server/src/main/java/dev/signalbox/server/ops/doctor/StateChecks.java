@@ -131,10 +131,13 @@ final class StateChecks {
         active.stream()
             .filter(token -> !lasting.contains(token.holder().name()))
             .sorted(Comparator.comparingLong(ApiToken::expiresMs))
-            .map(token ->
-                "%s (%s) in %s"
-                    .formatted(
-                        token.holder().name(), token.id(), Checks.span(token.expiresMs() - nowMs)))
+            .map(
+                token ->
+                    "%s (%s) in %s"
+                        .formatted(
+                            token.holder().name(),
+                            token.id(),
+                            Checks.span(token.expiresMs() - nowMs)))
             .toList();
     return ending.isEmpty()
         ? Checks.ok("tokens", Checks.count(active.size(), "API token") + ", none about to expire")
@@ -154,14 +157,15 @@ final class StateChecks {
     return nodes.stream()
         .filter(node -> node.expiresMs() > 0 && !node.revoked())
         .min(Comparator.comparingLong(NodeIdentity::expiresMs))
-        .map(first ->
-            CertificateChecks.validity(
-                "the oldest certificate of a worker, that of " + first.id() + ",",
-                new CertificateChecks.Period(
-                    Instant.MIN,
-                    Instant.ofEpochMilli(first.expiresMs()),
-                    CertificateChecks.notice(lifetime)),
-                now,
-                "A connected worker should have renewed it. Check that worker's clock and log."));
+        .map(
+            first ->
+                CertificateChecks.validity(
+                    "the oldest certificate of a worker, that of " + first.id() + ",",
+                    new CertificateChecks.Period(
+                        Instant.MIN,
+                        Instant.ofEpochMilli(first.expiresMs()),
+                        CertificateChecks.notice(lifetime)),
+                    now,
+                    "A connected worker should have renewed it. Check that worker's clock and log."));
   }
 }

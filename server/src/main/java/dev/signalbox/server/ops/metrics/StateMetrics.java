@@ -50,12 +50,13 @@ public record StateMetrics(Reader replica, LongSupplier wallClockMs) {
 
   private static List<Worker> workersOf(State state) {
     return state.workers().stream()
-        .map(worker ->
-            new Worker(
-                worker.id().value(),
-                worker.slots(),
-                worker.taken(),
-                state.readyQueues().policy().isDrained(worker.id())))
+        .map(
+            worker ->
+                new Worker(
+                    worker.id().value(),
+                    worker.slots(),
+                    worker.taken(),
+                    state.readyQueues().policy().isDrained(worker.id())))
         .toList();
   }
 

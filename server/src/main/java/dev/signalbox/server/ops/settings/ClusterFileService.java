@@ -83,24 +83,26 @@ public record ClusterFileService(Services services, AuthStore auth) {
     ClusterPlan.Builder plan = ClusterPlan.newBuilder();
     List<Command> commands = new ArrayList<>();
     file.listed()
-        .forEach((item, change) -> {
-          Object before = current.containsKey(item) ? current.get(item) : setByTask(item, plan);
-          if (!Objects.equals(before, change.value())) {
-            plan.addChanges(message(item, before, change.value()));
-            commands.add(change.command());
+        .forEach(
+            (item, change) -> {
+              Object before = current.containsKey(item) ? current.get(item) : setByTask(item, plan);
+              if (!Objects.equals(before, change.value())) {
+                plan.addChanges(message(item, before, change.value()));
+                commands.add(change.command());
+              }
+            });
+    current.forEach(
+        (item, before) -> {
+          if (file.listed().containsKey(item) || isPermanent(item)) {
+            return;
+          }
+          if (request.getPrune()) {
+            commands.add(changes.deletion(item, plan::addWarnings).command());
+            plan.addChanges(message(item, before, null));
+          } else {
+            plan.addUnlisted(message(item, before, null));
           }
         });
-    current.forEach((item, before) -> {
-      if (file.listed().containsKey(item) || isPermanent(item)) {
-        return;
-      }
-      if (request.getPrune()) {
-        commands.add(changes.deletion(item, plan::addWarnings).command());
-        plan.addChanges(message(item, before, null));
-      } else {
-        plan.addUnlisted(message(item, before, null));
-      }
-    });
     for (String secret : file.secrets()) {
       if (!current.containsKey(new Item(Item.Kind.SECRET, secret))) {
         plan.addWarnings(
@@ -123,10 +125,11 @@ public record ClusterFileService(Services services, AuthStore auth) {
             .values()
             .get(SharedValue.Kind.VARIABLE, item.name())
             .filter(_ -> item.kind() == Item.Kind.VARIABLE);
-    variable.ifPresent(value ->
-        plan.addWarnings(
-            "%s was set by %s; remove it from the file to keep the values that tasks set"
-                .formatted(item, value.author())));
+    variable.ifPresent(
+        value ->
+            plan.addWarnings(
+                "%s was set by %s; remove it from the file to keep the values that tasks set"
+                    .formatted(item, value.author())));
     return variable.map(SharedValue::text).orElse(null);
   }
 

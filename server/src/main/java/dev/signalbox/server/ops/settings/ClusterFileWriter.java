@@ -96,18 +96,19 @@ final class ClusterFileWriter {
   static String text(SortedMap<Item, Object> items) {
     Map<String, Object> groups = new TreeMap<>();
     Map<String, Map<Item.Kind, SortedMap<String, Object>>> namespaces = new TreeMap<>();
-    items.forEach((item, value) -> {
-      if (item.kind() == Item.Kind.GROUP) {
-        groups.put(item.name(), value);
-      } else {
-        namespaces
-            .computeIfAbsent(
-                isSingle(item.kind()) ? item.name() : FullName.namespace(item.name()),
-                _ -> new TreeMap<>())
-            .computeIfAbsent(item.kind(), _ -> new TreeMap<>())
-            .put(FullName.name(item.name()), value);
-      }
-    });
+    items.forEach(
+        (item, value) -> {
+          if (item.kind() == Item.Kind.GROUP) {
+            groups.put(item.name(), value);
+          } else {
+            namespaces
+                .computeIfAbsent(
+                    isSingle(item.kind()) ? item.name() : FullName.namespace(item.name()),
+                    _ -> new TreeMap<>())
+                .computeIfAbsent(item.kind(), _ -> new TreeMap<>())
+                .put(FullName.name(item.name()), value);
+          }
+        });
     Map<String, Object> file = new LinkedHashMap<>(Map.of("version", 1));
     if (!groups.isEmpty()) {
       file.put(Item.Kind.GROUP.key(), groups);
@@ -127,12 +128,13 @@ final class ClusterFileWriter {
 
   private static Map<String, Object> namespace(Map<Item.Kind, SortedMap<String, Object>> kinds) {
     Map<String, Object> map = new LinkedHashMap<>();
-    kinds.forEach((kind, entries) ->
-        map.put(
-            kind.key(),
-            isSingle(kind)
-                ? entries.firstEntry().getValue()
-                : kind == Item.Kind.SECRET ? new ArrayList<>(entries.keySet()) : entries));
+    kinds.forEach(
+        (kind, entries) ->
+            map.put(
+                kind.key(),
+                isSingle(kind)
+                    ? entries.firstEntry().getValue()
+                    : kind == Item.Kind.SECRET ? new ArrayList<>(entries.keySet()) : entries));
     return map;
   }
 

@@ -181,11 +181,12 @@ public final class Leader {
   private void propose(Command command) {
     proposer
         .propose(command, Origin.INTERNAL)
-        .whenComplete((decision, failure) -> {
-          if (failure != null) {
-            lost.accept(command);
-          }
-        });
+        .whenComplete(
+            (decision, failure) -> {
+              if (failure != null) {
+                lost.accept(command);
+              }
+            });
   }
 
   /** After a failed or uncertain proposal, lets the next tick propose whatever is still due. */
@@ -356,10 +357,11 @@ public final class Leader {
     Set<String> seen = new HashSet<>();
     schedules
         .filter(each -> state.level().has(Feature.TYPED_VALUES) && seen.add(each.timezone()))
-        .forEach(each ->
-            ScheduleTimes.zoneRules(each)
-                .filter(zone -> !state.zones().of(each).equals(Optional.of(zone)))
-                .ifPresent(zone -> propose(new ScheduleCommand.SetTimeZone(zone))));
+        .forEach(
+            each ->
+                ScheduleTimes.zoneRules(each)
+                    .filter(zone -> !state.zones().of(each).equals(Optional.of(zone)))
+                    .ifPresent(zone -> propose(new ScheduleCommand.SetTimeZone(zone))));
   }
 
   private void register(QueueCommand.RegisterWorker worker) {

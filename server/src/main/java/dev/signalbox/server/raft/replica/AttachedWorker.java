@@ -223,11 +223,12 @@ public final class AttachedWorker {
   private Optional<WorkerPort.Held> assigned(AttemptKey key, int task, State state) {
     return state
         .run(key.run())
-        .filter(run ->
-            run.task(task)
-                .live()
-                .filter(a -> a.fence() == key.fence() && a.state() == AttemptState.ASSIGNED)
-                .isPresent())
+        .filter(
+            run ->
+                run.task(task)
+                    .live()
+                    .filter(a -> a.fence() == key.fence() && a.state() == AttemptState.ASSIGNED)
+                    .isPresent())
         .map(run -> held(key, run, task, state));
   }
 }

@@ -286,18 +286,19 @@ public final class StateApplier implements Applier {
   synchronized List<WorkerStatus> workerStatuses(int attemptsMax) {
     Leader now = leader;
     return state.workers().stream()
-        .map(worker ->
-            new WorkerStatus(
-                worker.id(),
-                worker.slots(),
-                List.copyOf(worker.labels()),
-                worker.held().size(),
-                worker.taken(),
-                worker.held().stream()
-                    .limit(attemptsMax)
-                    .map(ref -> AttachedWorker.liveKey(ref, state))
-                    .toList(),
-                now == null ? OptionalLong.empty() : now.silentNs(worker.id())))
+        .map(
+            worker ->
+                new WorkerStatus(
+                    worker.id(),
+                    worker.slots(),
+                    List.copyOf(worker.labels()),
+                    worker.held().size(),
+                    worker.taken(),
+                    worker.held().stream()
+                        .limit(attemptsMax)
+                        .map(ref -> AttachedWorker.liveKey(ref, state))
+                        .toList(),
+                    now == null ? OptionalLong.empty() : now.silentNs(worker.id())))
         .toList();
   }
 

@@ -67,7 +67,9 @@ public record AuthStore(ReplicatedState replica, Proposals proposals) {
   public Authority authority() {
     return now()
         .authority()
-        .orElseThrow(() ->
-            AuthErrors.conflict("the cluster has no authentication yet; run: signalbox auth init"));
+        .orElseThrow(
+            () ->
+                AuthErrors.conflict(
+                    "the cluster has no authentication yet; run: signalbox auth init"));
   }
 }

@@ -213,8 +213,9 @@ public record PolicyService(AuthStore store) {
             || store
                 .now()
                 .all(NamespacePolicy.KIND)
-                .anyMatch(other ->
-                    other.user().equals(policy.user()) && !other.key().equals(policy.key()));
+                .anyMatch(
+                    other ->
+                        other.user().equals(policy.user()) && !other.key().equals(policy.key()));
     return shared
         ? List.of("namespaces that share an OS user can read each other's secrets and files")
         : List.of();

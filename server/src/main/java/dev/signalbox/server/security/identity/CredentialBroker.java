@@ -194,17 +194,18 @@ public final class CredentialBroker {
     return run.task(task)
         .live()
         .filter(attempt -> run.key(task, attempt).equals(key))
-        .map(attempt ->
-            new Subject(
-                key,
-                run,
-                state.values(),
-                attempt.worker(),
-                run.taskSpec(task),
-                TaskSecrets.namespaceOf(run, task),
-                TaskClaims.of(run, task, state.jobs()),
-                TaskSecrets.of(run, task, state.values()).at(state.level()),
-                state.auth()));
+        .map(
+            attempt ->
+                new Subject(
+                    key,
+                    run,
+                    state.values(),
+                    attempt.worker(),
+                    run.taskSpec(task),
+                    TaskSecrets.namespaceOf(run, task),
+                    TaskClaims.of(run, task, state.jobs()),
+                    TaskSecrets.of(run, task, state.values()).at(state.level()),
+                    state.auth()));
   }
 
   private Map<String, String> tokenFiles(Subject subject) {
@@ -213,11 +214,12 @@ public final class CredentialBroker {
         .secrets()
         .identity(subject.task())
         .tokens()
-        .forEach((variable, audience) -> {
-          SigningKeys.Token token = issue(subject, audience);
-          audit.accept(entry("Run/ReceiveIdentity", subject, audience, token));
-          files.put(variable, token.text());
-        });
+        .forEach(
+            (variable, audience) -> {
+              SigningKeys.Token token = issue(subject, audience);
+              audit.accept(entry("Run/ReceiveIdentity", subject, audience, token));
+              files.put(variable, token.text());
+            });
     return files;
   }
 
@@ -233,10 +235,11 @@ public final class CredentialBroker {
     SigningKeys.Token token =
         new SigningKeys(seal)
             .sign(issuer, subject.claims(), audience, Instant.now())
-            .orElseThrow(() ->
-                new ServiceException(
-                    ErrorCode.SECRET_KEY_UNAVAILABLE,
-                    "its server has not received the key that encrypts secrets"));
+            .orElseThrow(
+                () ->
+                    new ServiceException(
+                        ErrorCode.SECRET_KEY_UNAVAILABLE,
+                        "its server has not received the key that encrypts secrets"));
     tokens.increment();
     return token;
   }
@@ -248,11 +251,13 @@ public final class CredentialBroker {
         .forEach(
             (name, at) -> byStore.computeIfAbsent(at.store(), _ -> new TreeMap<>()).put(name, at));
     Map<String, String> values = new TreeMap<>();
-    byStore.forEach((store, secrets) ->
-        values.putAll(
-            outages.guard(
-                subject.namespace() + secrets.values(),
-                () -> read(subject, SecretStores.require(subject.settings(), store), secrets))));
+    byStore.forEach(
+        (store, secrets) ->
+            values.putAll(
+                outages.guard(
+                    subject.namespace() + secrets.values(),
+                    () ->
+                        read(subject, SecretStores.require(subject.settings(), store), secrets))));
     return rules.dataSources().open(rules.secrets().open(stored).with(values));
   }
 

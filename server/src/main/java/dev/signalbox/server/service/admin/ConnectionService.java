@@ -126,17 +126,18 @@ public record ConnectionService(DataSourceService sources, Receivers receivers) 
     }
     Map<String, String> options = new TreeMap<>(request.getOptionsMap());
     options.values().removeIf(String::isEmpty);
-    options.forEach((option, value) -> {
-      if (!Bounds.isName(option)) {
-        throw invalid("an option's name has only letters, digits, _ - and .");
-      }
-      if (value.contains("\0") || !Connection.hasValidReferences(value)) {
-        throw invalid(
-            "the option "
-                + option
-                + " can refer only to ${secrets.NAME} and ${identity.AUDIENCE}, or be one ${secret-files.NAME} or ${identity-files.AUDIENCE}");
-      }
-    });
+    options.forEach(
+        (option, value) -> {
+          if (!Bounds.isName(option)) {
+            throw invalid("an option's name has only letters, digits, _ - and .");
+          }
+          if (value.contains("\0") || !Connection.hasValidReferences(value)) {
+            throw invalid(
+                "the option "
+                    + option
+                    + " can refer only to ${secrets.NAME} and ${identity.AUDIENCE}, or be one ${secret-files.NAME} or ${identity-files.AUDIENCE}");
+          }
+        });
     return options;
   }
 
@@ -153,9 +154,10 @@ public record ConnectionService(DataSourceService sources, Receivers receivers) 
         .filter(each -> each.schemes().contains(scheme))
         .map(ConnectionType.Declaration::kind)
         .findFirst()
-        .orElseThrow(() ->
-            invalid(
-                "the URL does not say which kind this is; give an absolute path, or a URL or --kind from: signalbox connection kinds"));
+        .orElseThrow(
+            () ->
+                invalid(
+                    "the URL does not say which kind this is; give an absolute path, or a URL or --kind from: signalbox connection kinds"));
   }
 
   private SharedValue setDatabase(Caller caller, SetConnectionRequest request, Connection given) {
@@ -175,14 +177,15 @@ public record ConnectionService(DataSourceService sources, Receivers receivers) 
       plain.setPasswordSecret(password.group(1));
       rest.remove("password");
     }
-    rest.forEach((option, value) -> {
-      if (Datasource.kind(plain.getUrl()).matches("duckdb|sqlite")) {
-        throw invalid("DuckDB and SQLite take no option " + option);
-      }
-      if (!Connection.hasReference(value) && Datasource.isSecretOption(option, value)) {
-        throw invalid(ConnectionTypes.needsSecret(option));
-      }
-    });
+    rest.forEach(
+        (option, value) -> {
+          if (Datasource.kind(plain.getUrl()).matches("duckdb|sqlite")) {
+            throw invalid("DuckDB and SQLite take no option " + option);
+          }
+          if (!Connection.hasReference(value) && Datasource.isSecretOption(option, value)) {
+            throw invalid(ConnectionTypes.needsSecret(option));
+          }
+        });
     return sources.store(caller, plain.build(), rest);
   }
 
@@ -198,9 +201,10 @@ public record ConnectionService(DataSourceService sources, Receivers receivers) 
     }
     long others =
         stored(FullName.namespace(name))
-            .filter(each ->
-                !each.name().equals(name)
-                    && ConnectionChannels.takesAlerts(StoredSource.of(each).kind()))
+            .filter(
+                each ->
+                    !each.name().equals(name)
+                        && ConnectionChannels.takesAlerts(StoredSource.of(each).kind()))
             .count();
     return Optional.of(
             "a namespace can have " + JobAlerts.CHANNELS_MAX + " connections for messages")
@@ -214,21 +218,24 @@ public record ConnectionService(DataSourceService sources, Receivers receivers) 
             .replica()
             .values()
             .get(Kind.DATA_SOURCE, name)
-            .orElseThrow(() ->
-                new ServiceException(
-                    ErrorCode.CONNECTION_NOT_FOUND,
-                    "there is no connection " + Quoting.quote(name)));
+            .orElseThrow(
+                () ->
+                    new ServiceException(
+                        ErrorCode.CONNECTION_NOT_FOUND,
+                        "there is no connection " + Quoting.quote(name)));
     sources.replica().jobs().all().stream()
-        .filter(job ->
-            FullName.sameNamespace(name).test(job.name())
-                && job.alerts().to().contains(FullName.name(name))
-                && !receivers.names().contains(FullName.name(name)))
+        .filter(
+            job ->
+                FullName.sameNamespace(name).test(job.name())
+                    && job.alerts().to().contains(FullName.name(name))
+                    && !receivers.names().contains(FullName.name(name)))
         .findFirst()
-        .ifPresent(job -> {
-          throw invalid(
-              job.name()
-                  + " would lose its alerts; remove the connection from its \"alerts\" first");
-        });
+        .ifPresent(
+            job -> {
+              throw invalid(
+                  job.name()
+                      + " would lose its alerts; remove the connection from its \"alerts\" first");
+            });
     String consequences = consequencesOfDeleting(name);
     sources.change(new ValueCommand.ShareValue(Kind.DATA_SOURCE, name, null, ""));
     return message(old).toBuilder().setProblem(consequences).build();
@@ -237,9 +244,10 @@ public record ConnectionService(DataSourceService sources, Receivers receivers) 
   private String consequencesOfDeleting(String name) {
     int alerts =
         sources.replica().alerts().outboxes().stream()
-            .filter(box ->
-                box.channel().isConnection()
-                    && FullName.in(FullName.DEFAULT, box.channel().name()).equals(name))
+            .filter(
+                box ->
+                    box.channel().isConnection()
+                        && FullName.in(FullName.DEFAULT, box.channel().name()).equals(name))
             .mapToInt(AlertService::waiting)
             .sum();
     return Stream.of(
@@ -292,11 +300,12 @@ public record ConnectionService(DataSourceService sources, Receivers receivers) 
   private static ConnectionKind message(ConnectionType.Declaration type) {
     var kind = ConnectionKind.newBuilder().setName(type.kind()).setDescription(type.description());
     type.options()
-        .forEach(each ->
-            kind.addOptionsBuilder()
-                .setName(each.name())
-                .setDescription(each.description())
-                .setSecret(each.secret()));
+        .forEach(
+            each ->
+                kind.addOptionsBuilder()
+                    .setName(each.name())
+                    .setDescription(each.description())
+                    .setSecret(each.secret()));
     return kind.build();
   }
 

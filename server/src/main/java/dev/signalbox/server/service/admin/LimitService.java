@@ -135,12 +135,16 @@ public record LimitService(ReplicatedState replica, Proposals proposals) {
         .forEach(each -> all.put(each.name(), each));
     StateBudget budget = replica.state().budget();
     budget.namespaces().stream()
-        .filter(name ->
-            budget.bytes(name)
-                > budget.bytes(name, StateKind.REQUEST_IDS) + budget.bytes(name, StateKind.TOKENS))
-        .forEach(namespace ->
-            all.computeIfAbsent(
-                namespace, name -> new NamespaceCounts(name, NamespaceLoad.WEIGHT_DEFAULT, 0, 0)));
+        .filter(
+            name ->
+                budget.bytes(name)
+                    > budget.bytes(name, StateKind.REQUEST_IDS)
+                        + budget.bytes(name, StateKind.TOKENS))
+        .forEach(
+            namespace ->
+                all.computeIfAbsent(
+                    namespace,
+                    name -> new NamespaceCounts(name, NamespaceLoad.WEIGHT_DEFAULT, 0, 0)));
     for (Quotas.Usage each : replica.read(state -> state.readyQueues().quotas().all())) {
       all.putIfAbsent(
           each.namespace(),
@@ -237,9 +241,10 @@ public record LimitService(ReplicatedState replica, Proposals proposals) {
   private static String editable(Caller caller, String given) {
     String name = FullName.in(FullName.DEFAULT, given);
     SpecCheck.fullName("queue", name)
-        .ifPresent(problem -> {
-          throw rejected(problem.toString());
-        });
+        .ifPresent(
+            problem -> {
+              throw rejected(problem.toString());
+            });
     if (name.equals(JobSpec.QUEUE_DEFAULT)) {
       // All namespaces share the default queue.
       caller.require(Role.EDITOR, Grants.EVERY);

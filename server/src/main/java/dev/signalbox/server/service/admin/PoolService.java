@@ -45,13 +45,14 @@ public record PoolService(ReplicatedState replica, Proposals proposals) {
     Pools pools = state.readyQueues().pools();
     Map<String, Integer> waiting = state.readyQueues().waitingForPools();
     return pools.sizes().entrySet().stream()
-        .map(pool ->
-            Pool.newBuilder()
-                .setName(pool.getKey())
-                .setSlots(pool.getValue())
-                .setUsed(pools.used(Claim.onPool(pool.getKey(), 1)))
-                .setWaiting(waiting.getOrDefault(pool.getKey(), 0))
-                .build())
+        .map(
+            pool ->
+                Pool.newBuilder()
+                    .setName(pool.getKey())
+                    .setSlots(pool.getValue())
+                    .setUsed(pools.used(Claim.onPool(pool.getKey(), 1)))
+                    .setWaiting(waiting.getOrDefault(pool.getKey(), 0))
+                    .build())
         .toList();
   }
 

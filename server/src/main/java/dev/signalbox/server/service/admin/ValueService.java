@@ -90,9 +90,10 @@ public final class ValueService {
       return message(new SharedValue(kind, name, location, author, System.currentTimeMillis()));
     }
     problem(value)
-        .ifPresent(why -> {
-          throw rejected("the value of " + Quoting.quote(name) + " " + why);
-        });
+        .ifPresent(
+            why -> {
+              throw rejected("the value of " + Quoting.quote(name) + " " + why);
+            });
     String stored = storedForm.apply(name, value);
     change(new ValueCommand.ShareValue(kind, name, stored, author), guard);
     return message(new SharedValue(kind, name, stored, author, System.currentTimeMillis()));
@@ -176,9 +177,10 @@ public final class ValueService {
   private String name(String given) {
     String name = FullName.in(FullName.DEFAULT, given);
     SpecCheck.fullName("name", name)
-        .ifPresent(problem -> {
-          throw rejected(problem.toString());
-        });
+        .ifPresent(
+            problem -> {
+              throw rejected(problem.toString());
+            });
     if (kind == Kind.VARIABLE && !Bounds.isVariable(FullName.name(name))) {
       throw rejected(
           Quoting.quote(name)

@@ -143,28 +143,29 @@ final class JobPlan {
     }
     names.forEach(name -> Roles.require(caller, role, name));
     Role use = role == Role.VIEWER ? Role.VIEWER : Role.RUNNER;
-    wanted.forEach((name, job) -> {
-      Optional<RegisteredJob> before = now.get(name);
-      if (before.filter(old -> old.is(job)).isPresent()) {
-        return;
-      }
-      if (before.filter(old -> old.spec().queue().equals(job.spec().queue())).isEmpty()) {
-        Roles.requireQueue(caller, use, job.spec().queue());
-      }
-      List<String> approved = before.map(old -> JobPools.of(old.spec())).orElse(List.of());
-      JobPools.of(job.spec()).stream()
-          .filter(pool -> !approved.contains(pool))
-          .forEach(pool -> JobPools.requireRole(caller, use, pool));
-      Roles.requireDatasets(caller, DatasetEdge.of(job.spec()));
-      Roles.requireDatasets(caller, DatasetEdge.of(name, job.schedule().datasets()));
-      Roles.requireNestedJobs(caller, use, job.spec(), this::nestedJobsAfterwards);
-      job.spec().allTasks().stream()
-          .flatMap(task -> DbtState.jobOf(job.spec(), task).stream())
-          .forEach(other -> Roles.require(caller, Role.VIEWER, other));
-      for (String other : job.schedule().after().jobs()) {
-        Roles.require(caller, Role.VIEWER, other, name + " comes after " + other);
-      }
-    });
+    wanted.forEach(
+        (name, job) -> {
+          Optional<RegisteredJob> before = now.get(name);
+          if (before.filter(old -> old.is(job)).isPresent()) {
+            return;
+          }
+          if (before.filter(old -> old.spec().queue().equals(job.spec().queue())).isEmpty()) {
+            Roles.requireQueue(caller, use, job.spec().queue());
+          }
+          List<String> approved = before.map(old -> JobPools.of(old.spec())).orElse(List.of());
+          JobPools.of(job.spec()).stream()
+              .filter(pool -> !approved.contains(pool))
+              .forEach(pool -> JobPools.requireRole(caller, use, pool));
+          Roles.requireDatasets(caller, DatasetEdge.of(job.spec()));
+          Roles.requireDatasets(caller, DatasetEdge.of(name, job.schedule().datasets()));
+          Roles.requireNestedJobs(caller, use, job.spec(), this::nestedJobsAfterwards);
+          job.spec().allTasks().stream()
+              .flatMap(task -> DbtState.jobOf(job.spec(), task).stream())
+              .forEach(other -> Roles.require(caller, Role.VIEWER, other));
+          for (String other : job.schedule().after().jobs()) {
+            Roles.require(caller, Role.VIEWER, other, name + " comes after " + other);
+          }
+        });
   }
 
   List<String> pools() {
@@ -201,11 +202,12 @@ final class JobPlan {
     wanted.keySet().stream()
         .filter(name -> RunId.parse(FullName.name(name)).isPresent())
         .limit(PROBLEMS_SHOWN)
-        .forEach(name ->
-            answer.addWarnings(
-                "the job name "
-                    + name
-                    + " looks like a run id, so commands such as status and logs will read it as one; rename the job"));
+        .forEach(
+            name ->
+                answer.addWarnings(
+                    "the job name "
+                        + name
+                        + " looks like a run id, so commands such as status and logs will read it as one; rename the job"));
     return this;
   }
 
@@ -248,10 +250,11 @@ final class JobPlan {
     }
     now.get(before)
         .filter(old -> old.latest().directory().equals(job.directory()))
-        .ifPresent(old ->
-            answer.addWarnings(
-                "%1$s is new, and %2$s from the same directory is still registered; if it has moved: signalbox job delete default/%2$s"
-                    .formatted(name, before)));
+        .ifPresent(
+            old ->
+                answer.addWarnings(
+                    "%1$s is new, and %2$s from the same directory is still registered; if it has moved: signalbox job delete default/%2$s"
+                        .formatted(name, before)));
   }
 
   static JobPlan without(Caller caller, RegisteredJob job, JobRegistry now) {
@@ -300,9 +303,10 @@ final class JobPlan {
           return;
         }
         other
-            .flatMap(spec ->
-                JobParameters.problem(
-                    spec, call, isScheduled(job.name()) && isScheduled(call.name())))
+            .flatMap(
+                spec ->
+                    JobParameters.problem(
+                        spec, call, isScheduled(job.name()) && isScheduled(call.name())))
             .map(why -> task.name() + " of " + job.name() + " runs " + call.name() + ": " + why)
             .ifPresent(JobPlan::reject);
       }

@@ -25,11 +25,12 @@ final class RequestWarnings {
 
   private static Optional<String> of(Shortages shortages, JobSpec job) {
     return job.allTasks().stream()
-        .flatMap(task ->
-            shortages
-                .unmet(FullName.namespace(job.name()), task)
-                .map(why -> "%s: task %s %s".formatted(job.name(), task.name(), why))
-                .stream())
+        .flatMap(
+            task ->
+                shortages
+                    .unmet(FullName.namespace(job.name()), task)
+                    .map(why -> "%s: task %s %s".formatted(job.name(), task.name(), why))
+                    .stream())
         .findFirst();
   }
 }

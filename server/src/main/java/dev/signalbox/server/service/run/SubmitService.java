@@ -171,10 +171,11 @@ public final class SubmitService {
           .whenComplete((job, e) -> complete(item, job, e));
     }
     return CompletableFuture.allOf(items.toArray(CompletableFuture[]::new))
-        .thenApply(done ->
-            RunManyResponse.newBuilder()
-                .addAllItems(items.stream().map(CompletableFuture::join).toList())
-                .build());
+        .thenApply(
+            done ->
+                RunManyResponse.newBuilder()
+                    .addAllItems(items.stream().map(CompletableFuture::join).toList())
+                    .build());
   }
 
   /** The dispatcher skips the read barrier for submissions, as most contain their whole job. */

@@ -46,16 +46,18 @@ record GrpcBinding(Dispatcher dispatcher, Executor blocking) {
           .add(bind(entry));
     }
     List<ServerServiceDefinition> services = new ArrayList<>();
-    byService.forEach((name, methods) -> {
-      // A generated method's schema also describes its service.
-      var descriptor =
-          ServiceDescriptor.newBuilder(name)
-              .setSchemaDescriptor(methods.getFirst().getMethodDescriptor().getSchemaDescriptor());
-      methods.forEach(method -> descriptor.addMethod(method.getMethodDescriptor()));
-      var service = ServerServiceDefinition.builder(descriptor.build());
-      methods.forEach(service::addMethod);
-      services.add(service.build());
-    });
+    byService.forEach(
+        (name, methods) -> {
+          // A generated method's schema also describes its service.
+          var descriptor =
+              ServiceDescriptor.newBuilder(name)
+                  .setSchemaDescriptor(
+                      methods.getFirst().getMethodDescriptor().getSchemaDescriptor());
+          methods.forEach(method -> descriptor.addMethod(method.getMethodDescriptor()));
+          var service = ServerServiceDefinition.builder(descriptor.build());
+          methods.forEach(service::addMethod);
+          services.add(service.build());
+        });
     return services;
   }
 
@@ -133,8 +135,10 @@ record GrpcBinding(Dispatcher dispatcher, Executor blocking) {
     return switch (handler) {
       case Handler.Raw<A, B> raw -> raw.grpc().apply(caller);
       case Handler.Unary<A, B> unary ->
-          ServerCalls.asyncUnaryCall((request, out) ->
-              unary(unary, call, TraceHeader.addTo(request, name -> header(headers, name)), out));
+          ServerCalls.asyncUnaryCall(
+              (request, out) ->
+                  unary(
+                      unary, call, TraceHeader.addTo(request, name -> header(headers, name)), out));
       case Handler.Streaming<A, B> streaming ->
           ServerCalls.asyncServerStreamingCall(
               (request, out) -> stream(streaming, caller, request, out));

@@ -42,16 +42,18 @@ record RequestReader(Bodies bodies, WebhookBodies webhooks) {
     }
     route
         .pathField()
-        .ifPresent(field -> {
-          if (route.variable().equals("run")) {
-            checkRun(named, (String) request.getField(field));
-          }
-          request.setField(field, named);
-        });
+        .ifPresent(
+            field -> {
+              if (route.variable().equals("run")) {
+                checkRun(named, (String) request.getField(field));
+              }
+              request.setField(field, named);
+            });
     route
         .fixedField()
-        .ifPresent(field ->
-            request.setField(field, value(field, route.rule().getFixed().split("=", 2)[1])));
+        .ifPresent(
+            field ->
+                request.setField(field, value(field, route.rule().getFixed().split("=", 2)[1])));
     return TraceHeader.addTo(request.build(), exchange::header);
   }
 

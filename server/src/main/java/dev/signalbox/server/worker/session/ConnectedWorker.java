@@ -78,8 +78,9 @@ final class ConnectedWorker implements WorkerPort {
   @Override
   public void begin(List<Held> held) {
     held.forEach(each -> send(message -> message.setHeld(heldMessage(each))));
-    send(message ->
-        message.setBegin(Begin.newBuilder().setReadsDatasets(true).setReadsLevel5(true)));
+    send(
+        message ->
+            message.setBegin(Begin.newBuilder().setReadsDatasets(true).setReadsLevel5(true)));
   }
 
   @Override
@@ -130,13 +131,14 @@ final class ConnectedWorker implements WorkerPort {
   private void send(Consumer<WorkResponse.Builder> content) {
     long known = index.getAsLong();
     try {
-      sending.execute(() -> {
-        if (!stream.isCancelled()) {
-          WorkResponse.Builder message = WorkResponse.newBuilder().setIndex(known);
-          content.accept(message);
-          stream.onNext(message.build());
-        }
-      });
+      sending.execute(
+          () -> {
+            if (!stream.isCancelled()) {
+              WorkResponse.Builder message = WorkResponse.newBuilder().setIndex(known);
+              content.accept(message);
+              stream.onNext(message.build());
+            }
+          });
     } catch (RejectedExecutionException e) {
       // The session has ended. The next one starts by sending the worker its full state.
       return;

@@ -327,17 +327,18 @@ public final class ServerSession implements Reports, AutoCloseable {
     private void input(Input input) {
       worker()
           .input(SessionMessages.key(input.getAttempt()), SessionMessages.part(input))
-          .thenAccept(taken -> {
-            TakeInputRequest request =
-                TakeInputRequest.newBuilder()
-                    .setWorker(id())
-                    .setAttempt(input.getAttempt())
-                    .setOffset(taken.offset())
-                    .setClosed(taken.closed())
-                    .build();
-            // If this acknowledgement is lost, the client resends the input chunk.
-            var _ = WorkersGrpc.newFutureStub(channel).takeInput(request);
-          });
+          .thenAccept(
+              taken -> {
+                TakeInputRequest request =
+                    TakeInputRequest.newBuilder()
+                        .setWorker(id())
+                        .setAttempt(input.getAttempt())
+                        .setOffset(taken.offset())
+                        .setClosed(taken.closed())
+                        .build();
+                // If this acknowledgement is lost, the client resends the input chunk.
+                var _ = WorkersGrpc.newFutureStub(channel).takeInput(request);
+              });
     }
 
     private void begin() {

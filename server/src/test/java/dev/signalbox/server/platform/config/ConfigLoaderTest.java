@@ -333,8 +333,9 @@ class ConfigLoaderTest {
   void invalidFilesAreRejectedWithAPosition(String yaml) throws Exception {
     assertThat(problems(yaml))
         .isNotEmpty()
-        .allSatisfy(problem ->
-            assertThat(problem).matches("(?s)server\\.yaml(:\\d+:\\d+)?: SB-CONFIG-00.*"));
+        .allSatisfy(
+            problem ->
+                assertThat(problem).matches("(?s)server\\.yaml(:\\d+:\\d+)?: SB-CONFIG-00.*"));
   }
 
   @Test

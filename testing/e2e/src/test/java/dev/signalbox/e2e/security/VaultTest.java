@@ -302,10 +302,13 @@ class VaultTest {
     assertThat(LiveFiles.containing(nodes, OF_A, OF_B, Identity.TOKEN_START)).isEmpty();
     assertThat(LiveFiles.containing(nodes, "vault:kv/a/db"))
         .anyMatch(file -> file.toString().contains("snapshot"));
-    places.forEach((place, text) ->
-        assertThat(
-                text.contains(OF_A) || text.contains(OF_B) || text.contains(Identity.TOKEN_START))
-            .as(place)
-            .isFalse());
+    places.forEach(
+        (place, text) ->
+            assertThat(
+                    text.contains(OF_A)
+                        || text.contains(OF_B)
+                        || text.contains(Identity.TOKEN_START))
+                .as(place)
+                .isFalse());
   }
 }

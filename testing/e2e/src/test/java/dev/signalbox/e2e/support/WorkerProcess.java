@@ -62,7 +62,6 @@ public final class WorkerProcess implements AutoCloseable {
     process = spawn();
   }
 
-  /** Sends a signal such as STOP or CONT. */
   /** Waits until the worker has exited, and returns its exit code. */
   public int awaitExit() throws InterruptedException {
     return process.waitFor();
@@ -72,6 +71,7 @@ public final class WorkerProcess implements AutoCloseable {
     return Files.readString(dataDir.resolveSibling(dataDir.getFileName() + ".out"));
   }
 
+  /** Sends a signal such as STOP or CONT. */
   public void signal(String name) throws Exception {
     Shell.signal(name, process.pid());
   }

@@ -72,16 +72,18 @@ final class LimitRules {
         && state
             .auth()
             .all(NamespacePolicy.KIND)
-            .allMatch(policy ->
-                !policy.namespace().equals(namespace)
-                    && policy.quota().reservedWorkers().isEmpty()
-                    && run.spec().nestedJobs().isEmpty())
+            .allMatch(
+                policy ->
+                    !policy.namespace().equals(namespace)
+                        && policy.quota().reservedWorkers().isEmpty()
+                        && run.spec().nestedJobs().isEmpty())
         && run.spec().tasks().stream()
-            .allMatch(task ->
-                task.get(TaskOption.POOL).isNone()
-                    && task.get(TaskOption.STATE).isEmpty()
-                    && task.get(TaskOption.RESOURCES).isEmpty()
-                    && task.runsOn().isEmpty());
+            .allMatch(
+                task ->
+                    task.get(TaskOption.POOL).isNone()
+                        && task.get(TaskOption.STATE).isEmpty()
+                        && task.get(TaskOption.RESOURCES).isEmpty()
+                        && task.runsOn().isEmpty());
   }
 
   private static void atMost(State state, Run run, Collection<Run> live) {

@@ -262,8 +262,9 @@ public final class Machine extends Target {
   public void checkAtEnd() {
     if (world.chance(0.2)) {
       State replayed = new State(scenario.level());
-      log.forEach(entry ->
-          replayed.apply(replayed.index() + 1, entry.timeMs(), entry.commands().getFirst()));
+      log.forEach(
+          entry ->
+              replayed.apply(replayed.index() + 1, entry.timeMs(), entry.commands().getFirst()));
       checker.sameState(RunLog.bytes(replayed));
     }
   }
