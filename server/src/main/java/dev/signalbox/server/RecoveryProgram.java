@@ -11,6 +11,7 @@ import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.setting.ChangeSettings;
 import dev.signalbox.core.state.Recovery;
 import dev.signalbox.core.state.State;
+import dev.signalbox.core.text.Spans;
 import dev.signalbox.server.ops.backup.BackupFile;
 import dev.signalbox.server.ops.backup.DatabaseExtract;
 import dev.signalbox.server.ops.backup.Unpacking;
@@ -32,6 +33,7 @@ import dev.signalbox.server.worker.LocalWorker;
 import dev.signalbox.wire.BackupText;
 import dev.signalbox.worker.user.DefaultDatabases;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -61,7 +63,8 @@ final class RecoveryProgram {
 
   private static final String NEXT_STEPS =
       """
-      Start a server on %s. Then add new servers and workers with empty data directories and --join.
+      Start a server on %s. Then add new servers and workers with empty data directories and --join,
+      and in a secured cluster with --join-token.
       Never start the old servers again.
       """;
 
@@ -298,12 +301,29 @@ final class RecoveryProgram {
         return summary
             + "Nothing was changed. If the other servers are permanently lost, add --confirm.\n";
       }
+      awaitLeases(replay.state());
       dataDir.condemn(
           ErrorCode.RESTORE_FAILED.message("the recovery did not finish. Run it again"));
       history.restore(replay.unrecorded());
       audit(dataDir, replay.state(), OfflineAudit.RECOVER, Map.of());
       new NewLog(dataDir, history).startAt(replay.state());
       return summary + NEXT_STEPS.formatted(path);
+    }
+  }
+
+  /**
+   * Tasks outlive their servers until their leases end, and must not overlap with their retries.
+   */
+  private static void awaitLeases(State state) throws InterruptedIOException {
+    long leaseMs = state.readyQueues().policy().leaseMs();
+    if (leaseMs > 0 && state.workers().stream().anyMatch(worker -> worker.taken() > 0)) {
+      System.err.println("Waiting " + Spans.text(leaseMs) + " until the old tasks have stopped.");
+      try {
+        Thread.sleep(leaseMs);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new InterruptedIOException("the recovery was interrupted");
+      }
     }
   }
 

@@ -20,8 +20,10 @@ public record Backlog(long waiting, Resources requested, long running) {
   public static SortedMap<String, Backlog> of(QueueView state) {
     ReadyQueues queues = state.readyQueues();
     SortedMap<String, Backlog> all = new TreeMap<>(Map.of("", NONE));
+    var reservations =
+        new Reservations(queues, state.placementRules().reservations(state, state.clockMs()));
     for (Demand demand : queues.allDemands()) {
-      long count = startable(queues, demand);
+      long count = startable(queues, demand, reservations);
       if (count > 0) {
         Resources sum = Resources.NONE.plus(demand.asked().onWorker(), (int) count);
         all.merge(labels(demand.asked()), new Backlog(count, sum, 0), Backlog::plus);
@@ -41,14 +43,15 @@ public record Backlog(long waiting, Resources requested, long running) {
   }
 
   /** Each limit is applied to one kind of task at a time, so the sum can be too high. */
-  private static long startable(ReadyQueues queues, Demand demand) {
+  private static long startable(ReadyQueues queues, Demand demand, Reservations reservations) {
     long count = 0;
     for (var entry : demand.byQueue().entrySet()) {
       Demand.QueueKey key = entry.getKey();
       long room =
           key.begun() ? Long.MAX_VALUE : queues.queue(key.queue()).map(RunQueue::free).orElse(0);
       room = Math.min(room, queues.quotas().room(key.namespace(), demand.asked()));
-      count += Math.clamp(room, 0, entry.getValue().size());
+      var head = new Reservations.Head(demand, key, entry.getValue().first());
+      count += reservations.yieldsQuota(head) ? 0 : Math.clamp(room, 0, entry.getValue().size());
     }
     for (Claim claim : demand.claims()) {
       count =

@@ -137,6 +137,11 @@ final class Reservations {
     return Optional.empty();
   }
 
+  /** Whether {@code next} waits behind a task that waits for its quota, so no worker would help. */
+  boolean yieldsQuota(Head next) {
+    return waiters.stream().anyMatch(each -> each.target() == null && holdsLimit(each, next));
+  }
+
   private boolean holdsLimit(Waiter waiter, Head next) {
     Head first = waiter.head();
     if (waiter.onlyInPool()) {

@@ -47,6 +47,7 @@ public final class Reasons {
   private final List<Reason> reasons = new ArrayList<>();
   private final Shortages shortages;
   private final Map<Requirements, Optional<String>> resources = new TreeMap<>();
+  private final Map<Requirements, Optional<String>> missingWorkers = new TreeMap<>();
   private String slot = "";
 
   private Reasons(State state, Run run, Predicate<String> visible) {
@@ -131,6 +132,7 @@ public final class Reasons {
                           .mapToObj(this::limit)
                           .flatMap(Optional::stream)
                           .findFirst())
+              .or(() -> shortages.noWorker(run))
               .orElseGet(this::slot));
     }
   }
@@ -168,12 +170,9 @@ public final class Reasons {
   private String findSlot() {
     int slots = state.workers().stream().mapToInt(WorkerSlots::slots).sum();
     int free = state.workers().stream().mapToInt(WorkerSlots::free).sum();
-    return shortages
-        .noWorker(run)
-        .orElse(
-            free > 0
-                ? "is about to start, or waits for a free slot on a matching worker"
-                : "waits for a worker: all " + slots + " slots are in use");
+    return free > 0
+        ? "is about to start, or waits for a free slot on a matching worker"
+        : "waits for a worker: all " + slots + " slots are in use";
   }
 
   private void task(int index) {
@@ -210,7 +209,7 @@ public final class Reasons {
               + run.taskSpec(index).attemptsMax();
       reasons.add(new Reason(name, text, task.notBeforeMs(), false));
     } else if (task.state() == TaskState.READY) {
-      add(name, limit(index).orElseGet(this::slot));
+      add(name, limit(index).or(() -> noWorker(index)).orElseGet(this::slot));
     } else if (task.state() == TaskState.RUNNING) {
       running(index);
     }
@@ -224,6 +223,11 @@ public final class Reasons {
         .or(() -> claim(task, false))
         .or(() -> resources.computeIfAbsent(Requirements.of(run, task), _ -> resources(task)))
         .or(() -> claim(task, true));
+  }
+
+  private Optional<String> noWorker(int task) {
+    return missingWorkers.computeIfAbsent(
+        Requirements.of(run, task), _ -> shortages.noWorker(run, task).map("waits for "::concat));
   }
 
   private Optional<String> resources(int task) {

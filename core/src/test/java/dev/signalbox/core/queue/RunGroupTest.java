@@ -44,7 +44,8 @@ class RunGroupTest {
 
   @Test
   void runsBlockedByTheirConcurrencyKeyAreNotScanned() {
-    ReadyQueues readyQueues = new ReadyQueues(run -> run.spec().limits(), PlacementRules::new, new StateBudget());
+    ReadyQueues readyQueues =
+        new ReadyQueues(run -> run.spec().limits(), PlacementRules::new, new StateBudget());
     for (int id = 1; id <= 10_000; id++) {
       readyQueues.enlist(run(id));
     }

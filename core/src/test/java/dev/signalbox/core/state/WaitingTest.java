@@ -302,6 +302,24 @@ class WaitingTest {
   }
 
   @Test
+  void theBacklogOmitsTasksBehindOneThatWaitsForItsQuota() {
+    setQuota(Quota.NONE.withResources(cpus(2), cpus(1), 0));
+    List.of(1, 2, 1).forEach(cpus -> start(task(cpus)));
+    assertThat(Backlog.of(story.state)).isEqualTo(Map.of("", new Backlog(0, Resources.NONE, 1)));
+  }
+
+  @Test
+  void eachTaskNamesItsOwnMissingWorker() {
+    RunId run =
+        story.submit(
+            Story.task("a"), Story.task("b").withRunsOn("gpu"), Story.task("c").withRunsOn("arm"));
+    fill();
+    assertThat(story.why(run))
+        .map(reason -> reason.task() + " " + reason.text())
+        .contains("b waits for a worker with gpu", "c waits for a worker with arm");
+  }
+
+  @Test
   void level5StoresNoneOfThis() {
     AttemptKey key = new AttemptKey(new RunId(1), "t", 1, 1);
     TraceContext trace = new TraceContext("1".repeat(32), "2".repeat(16), true);

@@ -5,6 +5,7 @@ import dev.signalbox.api.members.v1.RenewRequest;
 import dev.signalbox.api.members.v1.RenewResponse;
 import dev.signalbox.api.v1.Build;
 import dev.signalbox.core.queue.Capacity;
+import dev.signalbox.core.queue.Drains;
 import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.WorkerId;
@@ -29,7 +30,7 @@ public final class WorkerLeaseCalls {
   private static final Logger LOG = LoggerFactory.getLogger(WorkerLeaseCalls.class);
   private static final long TIMEOUT_MS = 2_000;
 
-  /** After this long without a request, another instance of a worker may replace it. */
+  /** After this long without a request, another instance of a worker may replace an idle one. */
   private static final Duration OWNED = Duration.ofSeconds(5);
 
   /** A separate worker. {@code instance} differs between copies of its data directory. */
@@ -38,11 +39,13 @@ public final class WorkerLeaseCalls {
   /**
    * The leader's answer.
    *
-   * @param duplicate whether another instance of the worker has the lease
+   * @param duplicate whether another instance of the worker is renewing the lease
+   * @param early whether that instance is silent, but its tasks may still be running
    * @param lease its duration, counted from before the request; completes when this server has
    *     applied the Raft log up to both the worker's and the leader's index
    */
-  public record Renewal(boolean duplicate, CompletionStage<Optional<Duration>> lease) {}
+  public record Renewal(
+      boolean duplicate, boolean early, CompletionStage<Optional<Duration>> lease) {}
 
   private record Owner(String instance, long untilNs) {}
 
@@ -129,18 +132,29 @@ public final class WorkerLeaseCalls {
     return !instance.isEmpty() && !other.isEmpty() && !instance.equals(other);
   }
 
-  private boolean isDuplicate(RenewRequest request) {
+  /** The rejection, if another instance of the worker has the lease. */
+  private Optional<RenewResponse> claim(RenewRequest request) {
     long nowNs = System.nanoTime();
     Duration owned = OWNED.plus(RenewalInterval.slack(RenewalInterval.of(replica.state())));
     synchronized (owners) {
       Owner owner = owners.get(request.getWorker());
       if (owner == null) {
-        owners.values().removeIf(each -> nowNs - each.untilNs() > 0);
-      } else if (differ(owner.instance(), request.getInstance()) && nowNs - owner.untilNs() <= 0) {
-        return true;
+        owners
+            .entrySet()
+            .removeIf(
+                each ->
+                    nowNs - each.getValue().untilNs() > 0
+                        && replica.state().worker(new WorkerId(each.getKey())).isEmpty());
+      } else if (differ(owner.instance(), request.getInstance())) {
+        boolean isLive = nowNs - owner.untilNs() <= 0;
+        if (isLive
+            || replica.read(state -> Drains.isBusy(state, new WorkerId(request.getWorker())))) {
+          return Optional.of(
+              RenewResponse.newBuilder().setDuplicate(isLive).setEarly(!isLive).build());
+        }
       }
       owners.put(request.getWorker(), new Owner(request.getInstance(), nowNs + owned.toNanos()));
-      return false;
+      return Optional.empty();
     }
   }
 
@@ -172,6 +186,7 @@ public final class WorkerLeaseCalls {
     Duration lease = Duration.ofMillis(response.getLeaseMs());
     return new Renewal(
         response.getDuplicate(),
+        response.getEarly(),
         lease.isZero()
             ? CompletableFuture.completedStage(Optional.empty())
             : replica
@@ -182,9 +197,9 @@ public final class WorkerLeaseCalls {
   /** Grants a lease once a quorum has confirmed this leader. Takes the state's lock. */
   CompletionStage<RenewResponse> grant(RenewRequest request) {
     request.getFetchedList().forEach(run -> replica.fetched(new RunId(run)));
-    if (isDuplicate(request)) {
-      return CompletableFuture.completedStage(
-          RenewResponse.newBuilder().setDuplicate(true).build());
+    Optional<RenewResponse> rejection = claim(request);
+    if (rejection.isPresent()) {
+      return CompletableFuture.completedStage(rejection.get());
     }
     conditions.tell(request);
     WorkerId id = new WorkerId(request.getWorker());

@@ -182,7 +182,7 @@ public final class ClusterCommand extends ClientCommand {
     if (server.isEmpty() && (action.equals("remove") || action.endsWith("drain"))) {
       throw CliException.usage(
           ErrorCode.CLI_INVALID_VALUE,
-          "%s requires a server id; usage: signalbox cluster %s SERVER".formatted(action, action));
+          "%s requires an id; usage: signalbox cluster %s SERVER".formatted(action, action));
     }
   }
 

@@ -14,6 +14,8 @@ import dev.signalbox.cli.terminal.ExitCode;
 import dev.signalbox.cli.text.Cells;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Bounds;
+import dev.signalbox.jobfile.yaml.TextEncoding;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -42,7 +44,7 @@ record ClusterFiles(ProcessContext context, TargetOptions target) {
     InputFile file = InputFile.read(context, path);
     var request =
         ApplyClusterFileRequest.newBuilder()
-            .setText(file.text())
+            .setText(text(file))
             .setFile(file.shownName())
             .setPrune(prune)
             .setAuthor(System.getProperty("user.name", ""))
@@ -53,6 +55,15 @@ record ClusterFiles(ProcessContext context, TargetOptions target) {
             : target.call(context, ClusterFilesGrpc.getPlanClusterFileMethod(), request);
     target.printer(context).document(plan, () -> text(plan, applies));
     return ExitCode.SUCCEEDED;
+  }
+
+  private static String text(InputFile file) {
+    return TextEncoding.decode(TextEncoding.toUtf8(file.bytes()), StandardCharsets.UTF_8)
+        .orElseThrow(
+            () ->
+                CliException.usage(
+                    ErrorCode.CLI_FILE_TYPE,
+                    file.shownName() + " is not UTF-8 text; save it as UTF-8"));
   }
 
   private ClusterPlan apply(ApplyClusterFileRequest request) {

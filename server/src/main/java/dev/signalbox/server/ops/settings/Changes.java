@@ -127,8 +127,14 @@ final class Changes {
       case WEIGHT -> {
         return weight(name, NamespaceLoad.WEIGHT_DEFAULT);
       }
-      case QUEUE ->
-          limits().deleteQueue(caller, DeleteQueueRequest.newBuilder().setName(name).build());
+      case QUEUE -> {
+        limits().deleteQueue(caller, DeleteQueueRequest.newBuilder().setName(name).build());
+        if (replica
+            .read(state -> state.queue(name).filter(q -> q.running() + q.waiting() > 0))
+            .isPresent()) {
+          warnings.accept(item + " has live runs, so applying fails until they have ended");
+        }
+      }
       case POOL ->
           new PoolService(replica, recorder)
               .delete(caller, DeletePoolRequest.newBuilder().setName(name).build());

@@ -13,6 +13,7 @@ import dev.signalbox.core.job.FullName;
 import dev.signalbox.jobfile.yaml.Fields;
 import dev.signalbox.jobfile.yaml.Problem;
 import dev.signalbox.jobfile.yaml.Problems;
+import dev.signalbox.jobfile.yaml.YamlDocument;
 import dev.signalbox.jobfile.yaml.YamlJson;
 import dev.signalbox.jobfile.yaml.YamlNode;
 import dev.signalbox.jobfile.yaml.YamlReader;
@@ -35,7 +36,7 @@ import java.util.stream.Stream;
 final class ClusterFileReader {
   private static final int PROBLEMS_SHOWN = 5;
 
-  static final String NUMBER = "a whole number";
+  static final String NUMBER = "a whole number, and not negative";
 
   private static final List<String> NAMESPACE_KEYS =
       Stream.of(Item.Kind.values())
@@ -51,6 +52,12 @@ final class ClusterFileReader {
   /** Throws with the first problems, unless the file is valid. */
   ClusterFileReader(String text, String file, Changes changes) {
     this.changes = changes;
+    if (text.lines().allMatch(line -> line.isBlank() || line.startsWith("#"))) {
+      throw invalid(file + " is empty; it needs at least \"version: 1\"");
+    }
+    if (YamlDocument.split(text).size() > 1) {
+      throw invalid(file + " has several YAML documents; merge them into one");
+    }
     new YamlReader(problems).read(text).map(Fields::withoutExtensions).ifPresent(this::readFile);
     if (!problems.isEmpty()) {
       throw new ServiceException(
@@ -88,12 +95,11 @@ final class ClusterFileReader {
       file.report(ErrorCode.JOB_INVALID_VALUE, "needs \"version: 1\"");
     }
     for (YamlNode.Entry group : entries(file, groups)) {
-      List<Grant> grants = group.value().items().stream().map(role -> grant(role.text())).toList();
       add(
           group.key().place(),
           Item.Kind.GROUP,
           group.key().text(),
-          name -> changes.group(name, grants));
+          name -> changes.group(name, grants(group.value())));
     }
     readPolicy(file, DEFAULT_POLICY, Grants.EVERY);
     for (YamlNode.Entry entry : entries(file, NAMESPACES)) {
@@ -105,6 +111,16 @@ final class ClusterFileReader {
             name, Fields.of(problems, "namespace " + name, entry.value(), NAMESPACE_KEYS));
       }
     }
+  }
+
+  private static List<Grant> grants(YamlNode roles) {
+    if (roles.items().isEmpty()
+        || !roles.items().stream()
+            .allMatch(role -> role.text().matches("\\w+:\\S+|backup|metrics"))) {
+      throw invalid(
+          "needs a list of roles as ROLE:NAMESPACE, without a space, such as [editor:etl]");
+    }
+    return roles.items().stream().map(role -> grant(role.text())).toList();
   }
 
   /** Reads ROLE:NAMESPACE. The roles for backups and metrics need no namespace. */
@@ -153,7 +169,9 @@ final class ClusterFileReader {
     if (map.has(key)) {
       int before = problems.count();
       Policy policy = PolicyKeys.read(namespace, map.nested(key, PolicyKeys.NAMES));
-      if (problems.count() == before) {
+      if (problems.count() == before && policy.getUser().isEmpty()) {
+        report(map.keyPlace(key), "a policy needs the key \"user\", the OS user of its tasks");
+      } else if (problems.count() == before) {
         add(map.keyPlace(key), Item.Kind.POLICY, namespace, _ -> changes.policy(policy));
       }
     }
@@ -174,7 +192,7 @@ final class ClusterFileReader {
       String given = Objects.requireNonNullElse(options.remove(ClusterFileWriter.KIND), "");
       return changes.connection(name, given, options);
     }
-    int size = number(value.text()).orElseThrow(() -> invalid("must be " + NUMBER + ", its limit"));
+    int size = number(value.text()).orElseThrow(() -> invalid("must be " + NUMBER));
     return kind == Item.Kind.QUEUE ? changes.queue(name, size) : changes.pool(name, size);
   }
 
@@ -184,8 +202,17 @@ final class ClusterFileReader {
     try {
       listed.put(item, change.apply(name));
     } catch (ServiceException e) {
-      report(place, Problems.printable(item.toString()) + ": " + e.text());
+      report(place, Problems.printable(item.toString()) + ": " + inFile(e.text()));
     }
+  }
+
+  /** The services' messages name the options of their own commands. */
+  private static String inFile(String message) {
+    return message
+        .replaceAll(
+            "--(" + String.join("|", PolicyKeys.NAMES) + ")(?![\\w-]) (\\w+)=(\\w+)",
+            "$1: {$2: $3}")
+        .replaceAll("--(" + String.join("|", PolicyKeys.NAMES) + ")(?![\\w-])", "$1");
   }
 
   private void report(Problem.Place place, String message) {

@@ -340,8 +340,11 @@ public final class WorkerCalls implements AutoCloseable {
     long askedNs = BootClock.nanos();
     WorkerLeaseCalls.Renewal renewal =
         cluster.leases().renew(session.remote(build), request.getIndex(), request.getLeaving());
-    if (renewal.duplicate()) {
-      session.worker().fail(duplicate(request.getWorker()));
+    if (renewal.duplicate() || renewal.early()) {
+      Status early =
+          Status.UNAVAILABLE.withDescription(
+              "an earlier instance of this worker has tasks; waiting until its lease has ended");
+      session.worker().fail(renewal.early() ? early.asException() : duplicate(request.getWorker()));
       end(session);
       return;
     }

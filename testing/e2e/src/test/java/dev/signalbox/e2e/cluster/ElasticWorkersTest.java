@@ -125,7 +125,7 @@ class ElasticWorkersTest {
 
   @Test
   @Tag("exhaustive")
-  void aCopyOfARunningWorkerIsRejected() throws Exception {
+  void aCopyIsRejectedEvenWhileTheOriginalIsSilent() throws Exception {
     WorkerProcess original = worker("original");
     Job task = submitBlocked("started", "");
     Await.until("it has started", () -> Files.exists(temp.resolve("started")));
@@ -133,7 +133,13 @@ class ElasticWorkersTest {
         "mkdir \"$0/copy\"; find \"$0/original\" -maxdepth 1 -type f -exec cp -p {} \"$0/copy\" \\;",
         temp.toString());
 
+    original.signal("STOP");
     WorkerProcess copy = worker("copy");
+    Await.until(
+        "the copy waits for the lease, or has taken over",
+        () -> copy.log().contains("an earlier instance") || copy.log().contains("ready worker="));
+    original.signal("CONT");
+    assertThat(copy.log()).doesNotContain("ready worker=");
     assertThat(copy.awaitExit()).isOne();
     assertThat(copy.log()).contains("SB-WORKER-410", original.id());
     Files.createFile(temp.resolve("go"));

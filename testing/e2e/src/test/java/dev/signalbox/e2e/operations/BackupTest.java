@@ -202,7 +202,9 @@ public class BackupTest {
       awaitThreeVoters(survivor);
       Job done = survivor.api().run(on("worker=" + ClusterClient.id(survivor), "echo done"));
       Client.fetchAll(survivor, done.getToken());
-      Job interrupted = running(survivor, on("worker=n1", "sleep 600"));
+      Path pid = temp.resolve("pid");
+      Job interrupted = running(survivor, on("worker=n1", "echo $$ >" + pid + "; exec sleep 600"));
+      Await.until("it has started", () -> Files.exists(pid) && Files.size(pid) > 0);
       servers.get(0).kill();
       servers.get(1).kill();
       String dataDir = survivor.dataDir().toString();
@@ -217,6 +219,9 @@ public class BackupTest {
       Launcher.Result recovered =
           Launcher.run("cluster", "recover", "--data-dir", dataDir, "--confirm");
       assertThat(recovered.exitCode()).as(recovered.err()).isZero();
+      assertThat(ProcessHandle.of(Long.parseLong(Files.readString(pid).strip())))
+          .as("the old attempt, which a retry would overlap with")
+          .isEmpty();
       survivor.restart();
       try (TestServer _ = TestServer.spawn(temp.resolve("d"), "--join", survivor.address());
           TestServer e = TestServer.spawn(temp.resolve("e"), "--join", survivor.address())) {

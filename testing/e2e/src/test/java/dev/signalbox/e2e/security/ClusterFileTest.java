@@ -117,6 +117,7 @@ class ClusterFileTest {
     cli(server, "submit", "-n", "etl", job.toString());
     String smaller = file("\uFEFFversion: 1\r\nnamespaces:\r\n  etl: {pools: {db: 7}}\r\n");
     String before = cli(server, "cluster", "export");
+    assertThat(cli(server, "cluster", "plan", smaller, "--prune")).contains("has live runs");
     assertThat(server.cli(server.admin, "cluster", "apply", smaller, "--prune").err())
         .contains("etl/nightly");
     assertThat(cli(server, "cluster", "export")).isEqualTo(before);
@@ -134,7 +135,17 @@ class ClusterFileTest {
             "version: 1\nnamespaces:\n  etl:\n    pool: {}\n    queues: {a: 0}\n    secrets: {db: x}\n");
     assertThat(server.cli(server.admin, "cluster", "apply", wrong).err())
         .contains("SB-CLUSTER-400", "cluster.yaml:4:", "cluster.yaml:5:", "cluster.yaml:6:");
-    assertThat(server.cli(server.admin, "cluster", "apply", file("{}"), "--prune").err())
-        .contains("version: 1");
+    for (String empty : List.of("{}", "", "# nothing\n")) {
+      assertThat(server.cli(server.admin, "cluster", "apply", file(empty), "--prune").err())
+          .contains("version: 1");
+    }
+    String noDefault = "version: 1\ndefault-policy: {user: a, resources-max: {cpus: 1}}";
+    assertThat(server.cli(server.admin, "cluster", "plan", file(noDefault)).err())
+        .contains("default-resources: {cpus: AMOUNT}");
+
+    String manual = Files.readString(Launcher.root().resolve("docs/operations/cluster-file.md"));
+    String example = file(manual.split("```yaml\n", 2)[1].split("```", 2)[0]);
+    cli(server, "cluster", "apply", example);
+    assertThat(cli(server, "cluster", "plan", example)).endsWith("No changes.\n");
   }
 }
