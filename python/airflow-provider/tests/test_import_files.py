@@ -9,8 +9,9 @@ from pathlib import Path
 
 import pendulum
 import pytest
+import requests
 import yaml
-from importing import import_dags, write_dag
+from importing import PRELUDE_2, import_dags, write_dag
 
 from signalbox_airflow import _timetables
 from signalbox_airflow.importer import exports
@@ -134,6 +135,34 @@ def test_no_task_runs_natively_without_a_required_param(tmp_path):
     report = import_dags(write_dag(tmp_path, source))
     in_shim = {note["task"] for note in report["notes"] if "runs in the shim" in note["message"]}
     assert in_shim == {"required"}
+
+
+def test_endpoints_are_encoded_and_doubtful_values_are_reported(tmp_path):
+    endpoints = ["odata?$filter=day eq 1", "x?f[a]=1|2", "é/a%2Fb"]
+    source = f"""
+        from airflow.providers.http.operators.http import HttpOperator
+        from airflow.sensors.filesystem import FileSensor
+        with DAG("api", schedule=None, start_date=START):
+            for n, endpoint in enumerate({[*endpoints, "a/../b"]}):
+                HttpOperator(task_id=f"t{{n}}", http_conn_id="api", endpoint=endpoint)
+            FileSensor(task_id="parts", filepath="/data/out.parquet")
+        """
+    dags = write_dag(tmp_path, source, version="2.11.2-providers")
+    (dags / "cron.py").write_text(
+        PRELUDE_2 + "dag = DAG('cron', schedule=Variable.get('cron'), start_date=START)"
+    )
+    (tmp_path / "c.json").write_text('{"api": "http://api.example.com"}')
+    (tmp_path / "v.json").write_text('{"cron": "0 3 * * *"}')
+
+    exports = (f"--connections={tmp_path}/c.json", f"--variables={tmp_path}/v.json")
+    report = import_dags(dags, *exports, version="2.11.2-providers")
+
+    tasks = yaml.safe_load((tmp_path / "jobs/api.yaml").read_text())["tasks"]
+    sent = [requests.Request("GET", "http://h/" + each).prepare().path_url for each in endpoints]
+    assert ["/" + tasks[f"t{n}"]["http"]["url"] for n in range(3)] == sent
+    in_shim = {note["task"] for note in report["notes"] if "runs in the shim" in note["message"]}
+    assert in_shim == {"t3", "parts"}
+    assert "cron" in report["verdicts"]["check"]
 
 
 def test_each_loss_is_reported_and_stops_no_other_dag(tmp_path):

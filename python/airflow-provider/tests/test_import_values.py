@@ -217,3 +217,25 @@ def test_native_tasks_follow_the_environment_that_their_file_reads(
     assert report["jobs"][0]["native"] == 1
     assert results(admin.run_job(name))["show"] == "us 8"
     assert "hunter2" not in (tmp_path / f"jobs/{name}.yaml").read_text()
+
+
+def test_a_secret_in_a_last_line_or_a_description_is_left_out(deploy, admin, tmp_path):
+    (tmp_path / "env").write_text("WAREHOUSE_PASSWORD=warehouse\n")
+    (tmp_path / "variables.json").write_text('{"doc_token": "hunter2!"}')
+    report = deploy(
+        """
+        import os
+        text = f"uses {os.environ['WAREHOUSE_PASSWORD']} and {Variable.get('doc_token')}"
+        with DAG("mentions", schedule=None, start_date=START, doc_md=text):
+            BashOperator(task_id="job", bash_command="echo loaded ware'house'", doc_md=text)
+            BashOperator(task_id="own", bash_command="echo $T", env={"T": "{{ var.value.doc_token }}"})
+            BashOperator(task_id="plain", bash_command="echo done")
+        """,
+        f"--env-file={tmp_path}/env",
+        f"--variables={tmp_path}/variables.json",
+    )
+
+    assert report["jobs"][0]["native"] == 3
+    values = results(admin.run_job("mentions"))
+    assert [values.get(task) for task in ("job", "own", "plain")] == [None, None, "done"]
+    assert (tmp_path / "jobs/mentions.yaml").read_text().count("uses *** and ***") == 2

@@ -5,7 +5,7 @@ from typing import Any
 
 from signalbox_airflow import _airflow, _imported
 from signalbox_airflow._airflow import V2, Asset
-from signalbox_airflow.importer import arguments, params, schedules, settings, switch, tasks
+from signalbox_airflow.importer import arguments, params, schedules, settings, switch, tasks, values
 from signalbox_airflow.importer.code import SET, TRIGGERED
 from signalbox_airflow.importer.loaded import LoadedFile
 from signalbox_airflow.importer.model import Job, Keys, Options, duration
@@ -48,6 +48,8 @@ def translate(dag: Any, file: str, options: Options, loaded: LoadedFile) -> Job:
         each for code in everything for each in code.lookups if each[0] == settings.KIND
     }
     job.read_while_loading = {name for kind, name in loaded.lookups if kind == "variable"}
+    job.head["description"] = values.masked(job.head["description"], loaded.lookups, options)
+    _note_fixed_schedule(dag, job, options)
     for code in everything:
         job.sets |= code.names(SET)
     job.task_ids = [each.task_id for each in dag.topological_sort()]
@@ -111,6 +113,14 @@ def _head(dag: Any, job: Job, options: Options) -> Keys:
     if dag.dag_id in options.triggered:
         keys["params"]["dag_run"] = {"type": "object", "default": "{}", "help": "Set by triggers."}
     return keys
+
+
+def _note_fixed_schedule(dag: Any, job: Job, options: Options) -> None:
+    schedule = dag.schedule_interval if V2 else dag.schedule
+    for name in sorted(job.read_while_loading):
+        if schedule and not options.synced and schedule == options.value("variable", name):
+            advice = "import again when that changes, or use a git sync"
+            job.note("", f"its schedule is the value of the variable {name}; {advice}")
 
 
 def _listed(value: Any) -> list[Any]:

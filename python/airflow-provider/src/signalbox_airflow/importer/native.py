@@ -28,6 +28,7 @@ line=$PWD/${{XCOM:-{xcom}/line}} PATH={bin}:$PATH
 mkdir -p "${{line%/*}}" && cd "${{1:-$(mktemp -d -p .)}}" || exit 1
 {{ (bash -c "$0"; exit) 2>&1 | tee /dev/fd/3 | tail -n 1 >"$line"; }} 3> >(cat) || {{ s=$?; rm "$line"; exit $s; }}
 [ -s "$line" ] || echo >"$line"
+for s in $SIGNALBOX_AIRFLOW_SECRETS $SIGNALBOX_AIRFLOW_TASK_SECRETS; do [[ $(<"$line") != *"${{!s}}"* ]] || exit 0; done
 LC_ALL=C sed -nE 's/ +$//; s/^[ -~]{{0,200}}$/return_value=&/p' "$line" >>"$SIGNALBOX_VALUES"
 """
 
@@ -107,6 +108,9 @@ class Native:
         wrapper = BashWrapper(_BASH.format(xcom=_imported.XCOM_DIRECTORY, bin=directory))
         cwd = [self.text(task.cwd)] if task.cwd else []
         keys: Keys = {"command": ["bash", "-c", wrapper, command, *cwd], "env": self._env(task.env)}
+        # An output must not contain a secret, so the wrapper needs their names.
+        if own := [key for key, text in keys["env"].items() if text.startswith("${secrets.")]:
+            keys["env"]["SIGNALBOX_AIRFLOW_TASK_SECRETS"] = " ".join(own)
         if task.env is None or task.append_env:
             keys["env"] = {"<<": self.job.environment} | keys["env"]
             keys["secrets"] = self.job.secrets
@@ -229,7 +233,7 @@ class Native:
             )
             if not is_followed or values.is_secret(kind, name, None, self.options):
                 self.job.needs_placeholders |= is_replaced
-                raise NeedsAirflow("its file reads variables or connections while it loads")
+                raise NeedsAirflow(f"its file reads the {kind} {name} while it loads")
             self.job.references_variables = True
 
     def _env(self, env: Any) -> Keys:

@@ -1,10 +1,12 @@
 """Translates the operators for databases, APIs and messages, and the sensors for files and times."""
 
 import functools
+import os
 import re
 from collections.abc import Callable
 from datetime import datetime, timedelta
 from typing import TYPE_CHECKING, Any
+from urllib.parse import quote
 
 from signalbox_airflow import _imported
 from signalbox_airflow.importer import values
@@ -15,6 +17,7 @@ if TYPE_CHECKING:
     from signalbox_airflow.importer.native import Native
 
 _SENSOR = "poke_interval timeout soft_fail mode deferrable exponential_backoff max_wait"
+_DIRECTORY_FORMATS = (".parquet", ".orc", ".avro", ".delta", ".zarr", ".gdb", ".d")
 _TRANSACTION_VERBS = ("BEGIN", "START", "COMMIT", "END", "ROLLBACK", "ABORT")
 _SQL_TOKEN = re.compile(
     r"""(?P<comment>--[^\n]*|/\*.*?\*/)|(?P<body>(?P<tag>\$\w*\$).*?(?P=tag))"""
@@ -136,6 +139,7 @@ def _http(native: "Native", task: Any) -> Keys:
     # A reference in a URL is percent-encoded, but Airflow inserts its text as it is.
     if any("/" in e or not e.startswith("${run.") for e in REFERENCE.findall(request["url"] or "")):
         raise NeedsAirflow("its endpoint has a variable, a param, or a date with slashes")
+    request["url"] = request["url"] and _encoded(request["url"])
     if not task.data:
         return {"http": request}
     if request["method"] != "GET" and isinstance(task.data, str):
@@ -144,6 +148,18 @@ def _http(native: "Native", task: Any) -> Keys:
         return {"http": request | {"body": native.text(task.data)}}
     place = "query" if request["method"] == "GET" else "form"
     return {"http": request | {place: _texts(native, task.data)}}
+
+
+def _encoded(url: str) -> str:
+    """Percent-encodes the text between the references, as the library requests does."""
+    if re.search(r"#|%(?![0-9a-fA-F]{2})|(^|/)\.\.?(/|\?|$)", REFERENCE.sub("0", url)):
+        raise NeedsAirflow("its endpoint has a fragment, a stray % or a dot segment")
+    return re.sub(
+        rf"({REFERENCE.pattern})|.",
+        lambda found: found[1] or quote(found[0], safe="!$&'()*+,/:;=?@%"),
+        url,
+        flags=re.DOTALL,
+    )
 
 
 def _slack(native: "Native", task: Any) -> Keys:
@@ -187,7 +203,8 @@ def _file(native: "Native", task: Any) -> Keys:
     path = native.text(task.filepath)
     # Airflow waits until a directory has a file, and its patterns have more syntax.
     plain = REFERENCE.sub("0", path)
-    if not re.fullmatch(r"/[^\[]*\.[\w*]+", plain) or "**" in plain:
+    may_be_directory = plain.lower().endswith(_DIRECTORY_FORMATS) or os.path.isdir(plain)
+    if not re.fullmatch(r"/[^\[]*\.[\w*]+", plain) or "**" in plain or may_be_directory:
         raise NeedsAirflow("its path is relative, or may be a directory")
     return _wait(task, {"file": path, "every": duration(max(1, task.poke_interval))})
 

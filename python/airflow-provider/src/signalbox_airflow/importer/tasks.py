@@ -24,7 +24,7 @@ from signalbox_airflow.importer.code import PULLED, Code
 from signalbox_airflow.importer.loaded import LoadedFile
 from signalbox_airflow.importer.model import Job, Keys, NeedsAirflow, Options, ShimPath, duration
 from signalbox_airflow.importer.templates import Templates
-from signalbox_airflow.importer.values import Need
+from signalbox_airflow.importer.values import Need, masked
 
 _TASK_DESCRIPTION_BYTES = 8000
 _WHEN = {
@@ -131,7 +131,8 @@ class Tasks:
             self.job.lookups |= {("connection", each) for each in _imported.connection_ids(task)}
             count = len(into)
             keys = into[name(task.task_id)] = self._task(task, into)
-            keys["description"] = description(task, _TASK_DESCRIPTION_BYTES)
+            text = description(task, _TASK_DESCRIPTION_BYTES)
+            keys["description"] = masked(text, self.loaded.lookups, self.options)
             self._add_followers(task, into)
             for each in list(into.values())[count:]:
                 each["group"] = None if group else _group_path(task.task_group)

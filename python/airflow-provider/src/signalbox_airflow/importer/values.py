@@ -135,6 +135,23 @@ def exported(options: Options) -> Iterator[Need]:
             yield from needs_of(kind, name, value, options)
 
 
+def masked(text: str | None, lookups: set[tuple[str, str]], options: Options) -> str | None:
+    """Hides the secrets that a file has read while it loaded."""
+    if not text:
+        return None
+    secrets = []
+    for kind, name in defined(lookups):
+        value = os.environ[name] if kind == environment.KIND else options.value(kind, name)
+        if value and kind == "connection":
+            with contextlib.suppress(Exception):
+                secrets.append(_airflow.connection(value).get("password"))
+        elif value and is_secret(kind, name, value, options):
+            secrets.append(value)
+    for each in sorted(filter(None, secrets), key=len, reverse=True):
+        text = text.replace(each, "***")
+    return text
+
+
 def defined(wanted: set[tuple[str, str]]) -> set[tuple[str, str]]:
     """The lookups whose values can change. Unset environment variables are not among them."""
     return {
@@ -173,6 +190,8 @@ def declare(job: Job, passed: set[str], options: Options) -> None:
             job.secrets[name] = need.name
         else:
             job.environment[name] = f"${{vars.{need.name}}}"
+    if job.secrets:
+        job.environment["SIGNALBOX_AIRFLOW_SECRETS"] = " ".join(job.secrets)
     for kind, name in sorted(job.lookups):
         value = options.value(kind, name) if kind in ("connection", "variable") else ""
         if value is None and kind in options.exported:
@@ -183,6 +202,9 @@ def declare(job: Job, passed: set[str], options: Options) -> None:
             job.note("", f"the {kind} {name} is not set; if Airflow has it, pass --env-file")
         elif kind == environment.KIND and name in os.environ:
             job.needs.update(needs_of(kind, name, os.environ[name], options))
+        elif kind == environment.KIND and environment.is_passed(name):
+            advice = "to set it, add it to the --env-file and import again"
+            job.note("", f"the {kind} {name} is not set; {advice}", True)
     for name in sorted(each for each in job.sets if "*" not in each):
         value = options.value("variable", name)
         is_new_secret = value is None and _airflow.suggests_secret(name)
