@@ -79,6 +79,6 @@ class ClusterCommandTest extends ServerFixture {
     assertThat(sessions.run("cluster", "stauts").err())
         .isEqualTo(
             "SB-CLI-402: unknown cluster action \"stauts\"; use one of: status, drain, undrain,"
-                + " transfer-leader, remove, recover, upgrade\n");
+                + " transfer-leader, remove, recover, upgrade, export, plan, apply\n");
   }
 }

@@ -316,7 +316,7 @@ class WaitingTest {
     fill();
     assertThat(story.why(run))
         .map(reason -> reason.task() + " " + reason.text())
-        .contains("b waits for a worker with gpu", "c waits for a worker with arm");
+        .contains("b waits for a worker with gpu, server", "c waits for a worker with arm, server");
   }
 
   @Test

@@ -85,7 +85,7 @@ final class OperationTableTest {
                 .filter(
                     name ->
                         !name.matches(
-                                ".*\\.(Armada|Audit|Auth|BackupService|Doctor|IdentityService|Policies|RateLimits|SecretStores|Sso)/.*")
+                                ".*\\.(Armada|Audit|Auth|BackupService|ClusterFiles|Doctor|IdentityService|Policies|RateLimits|SecretStores|Sso)/.*")
                             && !name.endsWith("/Backup"))
                 .toList());
   }
