@@ -18,9 +18,8 @@ import picocli.CommandLine.Unmatched;
     description = {
       "Run a worker for a cluster in the foreground.",
       "",
-      "The worker runs tasks and opens no port. It prints one line when it has joined the cluster,",
-      "and stops on Ctrl-C or SIGTERM. Running tasks continue, but are lost if the worker does not",
-      "return before its lease expires.",
+      "The worker runs tasks and opens no port. It prints one line when it has joined the cluster.",
+      "On Ctrl-C or SIGTERM, it finishes its tasks within worker.shutdown-grace, and exits.",
       "Every configuration key is also an option: --KEY VALUE."
     },
     footer = {"", "Example:", "  signalbox worker --join 127.0.0.1:7070 --slots 4 --labels gpu"})

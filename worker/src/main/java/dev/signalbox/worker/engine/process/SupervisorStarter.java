@@ -1,6 +1,7 @@
 package dev.signalbox.worker.engine.process;
 
 import dev.signalbox.worker.posix.Cgroups;
+import dev.signalbox.worker.posix.ContainerMemory;
 import dev.signalbox.worker.supervisor.SupervisorDirectory;
 import java.io.File;
 import java.io.IOException;
@@ -40,6 +41,7 @@ record SupervisorStarter(Path directory, List<String> command) {
           "SIGNALBOX_LAUNCHER",
           "SIGNALBOX_KEEPER_OPTS",
           Cgroups.VARIABLE,
+          ContainerMemory.VARIABLE,
           "SIGNALBOX_AOT_TRAIN");
 
   SupervisorStarter {
@@ -60,9 +62,8 @@ record SupervisorStarter(Path directory, List<String> command) {
       boolean isSupervisor = arguments.contains("/" + directory.getFileName() + "\0");
       return ProcessHandle.of(pid)
           .filter(found -> isSupervisor && wanted.test(found))
-          .filter(
-              found ->
-                  ProcessHandle.current().descendants().noneMatch(child -> child.pid() == pid));
+          .filter(found ->
+              ProcessHandle.current().descendants().noneMatch(child -> child.pid() == pid));
     } catch (IOException e) {
       return Optional.empty();
     }
