@@ -4,6 +4,7 @@ import dev.signalbox.core.auth.Quota;
 import dev.signalbox.core.job.Resources;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunState;
 import java.util.Optional;
 
 /** The rules of placement that differ between feature levels. */
@@ -34,6 +35,13 @@ public class PlacementRules {
   /** What a waiting task needs. A skipped task that stands for its queued run needs only a slot. */
   public Requirements requirements(Run run, int task) {
     return run.task(task).state().terminal() ? Requirements.ANY_WORKER : Requirements.of(run, task);
+  }
+
+  /** Whether this task's change alters what its queued run needs. Rare, because that is costly. */
+  public boolean reindexes(Run before, Run after, int task) {
+    return isPlannedByLeader()
+        && before.state() == RunState.QUEUED
+        && Waiting.isFirstSkipped(before, task) != Waiting.isFirstSkipped(after, task);
   }
 
   /** Whether a drain moves the worker's waits, such as approvals, to other workers. */

@@ -5,6 +5,7 @@ import dev.signalbox.core.run.Reuse;
 import dev.signalbox.core.run.Run;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 /**
  * A QUEUED run.
@@ -29,9 +30,11 @@ record Waiting(
     }
     TreeMap<Requirements, QueuePosition> beginnings = new TreeMap<>();
     for (int task = 0; task < run.tasks().size(); task++) {
-      if (mayComeFirst(run, task)) {
+      if (isSkippedBeginning(run, task) && rules.isPlannedByLeader()) {
+        return Map.of(rules.requirements(run, task), ReadyQueues.position(run, task));
+      } else if (mayComeFirst(run, task)) {
         beginnings.merge(
-            rules.requirements(run, task),
+            Requirements.of(run, task),
             ReadyQueues.position(run, task),
             (a, b) -> a.compareTo(b) <= 0 ? a : b);
       }
@@ -39,10 +42,21 @@ record Waiting(
     return beginnings;
   }
 
-  /**
-   * Whether the task could be the first of this queued run to start. A task that has been skipped
-   * still counts, so that the run is not indexed again whenever a task becomes ready.
-   */
+  /** Whether the task stands for its queued run, which then needs only a slot to start. */
+  static boolean isFirstSkipped(Run run, int task) {
+    if (run.tasks().size() == 1) {
+      return run.task(task).state().terminal();
+    }
+    return isSkippedBeginning(run, task)
+        && IntStream.iterate(task - 1, each -> each >= 0, each -> each - 1)
+            .noneMatch(each -> isSkippedBeginning(run, each));
+  }
+
+  private static boolean isSkippedBeginning(Run run, int task) {
+    return run.task(task).state().terminal() && mayComeFirst(run, task);
+  }
+
+  /** Whether the task could be the first of this queued run to start, whatever its state. */
   private static boolean mayComeFirst(Run run, int task) {
     return run.submission().origin().reuse() == null
         ? run.taskSpec(task).needs().isEmpty()

@@ -464,12 +464,9 @@ public final class State implements AttemptView, LineageView, SettingView {
 
   /** A queued run is indexed as a whole, by what its first tasks need. */
   private int changedPart(Run before, Run after, int task) {
-    boolean needsLess =
-        task != RunEvolution.WHOLE_RUN
-            && before.state() == RunState.QUEUED
-            && before.task(task).state().terminal() != after.task(task).state().terminal()
-            && placementRules().isPlannedByLeader();
-    return needsLess ? RunEvolution.WHOLE_RUN : task;
+    return (task != RunEvolution.WHOLE_RUN && placementRules().reindexes(before, after, task))
+        ? RunEvolution.WHOLE_RUN
+        : task;
   }
 
   private void recordEnd(Run run) {

@@ -62,8 +62,9 @@ record SupervisorStarter(Path directory, List<String> command) {
       boolean isSupervisor = arguments.contains("/" + directory.getFileName() + "\0");
       return ProcessHandle.of(pid)
           .filter(found -> isSupervisor && wanted.test(found))
-          .filter(found ->
-              ProcessHandle.current().descendants().noneMatch(child -> child.pid() == pid));
+          .filter(
+              found ->
+                  ProcessHandle.current().descendants().noneMatch(child -> child.pid() == pid));
     } catch (IOException e) {
       return Optional.empty();
     }
