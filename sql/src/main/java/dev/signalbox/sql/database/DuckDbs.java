@@ -3,12 +3,8 @@ package dev.signalbox.sql.database;
 import dev.signalbox.core.error.ErrorCode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.channels.FileChannel;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
-import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.sql.SQLException;
 import java.util.Optional;
 import org.duckdb.DuckDBConnection;
@@ -67,6 +63,7 @@ public final class DuckDbs {
     if (path.isEmpty() || path.equals(":memory:")) {
       return attach(new Attached(engine(beside), ":memory:", "memory", false, null), terminal);
     }
+    DuckDbFile.of(path).ifPresent(DuckDbFile::createIfMissing);
     return open(
         path, terminal, () -> new DuckDb(new OwnInstance(DuckDbEngine.connect(path, beside))));
   }
@@ -142,17 +139,9 @@ public final class DuckDbs {
     }
   }
 
-  /**
-   * Tests the lock that DuckDB takes on its file. A failed attempt to open the database takes so
-   * much CPU time that several waiters would slow the holder down.
-   */
+  /** A path that is no plain file counts as locked, so it is tried only once a second. */
   private static boolean isLocked(String path) {
-    try (FileChannel file =
-        FileChannel.open(Path.of(Workdir.resolve(path)), StandardOpenOption.WRITE)) {
-      return file.tryLock() == null;
-    } catch (IOException | InvalidPathException | OverlappingFileLockException e) {
-      return true; // The path may have options. The database is still tried every second.
-    }
+    return DuckDbFile.of(path).map(DuckDbFile::isLocked).orElse(true);
   }
 
   private static RejectedException cannotOpen(String path, SQLException error) {

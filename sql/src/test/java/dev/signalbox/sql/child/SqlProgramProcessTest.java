@@ -147,6 +147,24 @@ class SqlProgramProcessTest {
   }
 
   @Test
+  void aNewDatabaseFileIsCompleteWhenAnotherProgramCanFirstSeeIt() throws Exception {
+    for (String options : List.of("", ";storage_compatibility_version=latest")) {
+      Path file = Files.createTempDirectory(dir, "own").resolve("new.db");
+      Setup setup = Setup.in(dir).datasource("duckdb:" + file + options);
+      SqlChild child = setup.start("create table t as select 7 as i");
+      while (!file.toFile().exists() && child.process.isAlive()) {
+        Thread.onSpinWait();
+      }
+      long firstSize = file.toFile().length();
+
+      assertThat(child.finish().exitCode()).isZero();
+      assertThat(firstSize).as("DuckDB's three headers").isGreaterThanOrEqualTo(3 * 4096);
+      assertThat(setup.run("from new.t").rows(1)).containsExactly(List.of(new Value.Int(7)));
+      assertThat(file.getParent().toFile().list()).containsExactly("new.db");
+    }
+  }
+
+  @Test
   void aLongWaitForTheDatabaseIsReported() throws Exception {
     Files.createDirectories(dir.resolve("d"));
     SqlChild child;
