@@ -26,8 +26,9 @@ public interface Applier {
    *
    * @param local the object given to {@link Log#append}, or null if the entry was proposed by
    *     another member or before a restart
+   * @return whether other members should learn at once that the entry is committed
    */
-  void apply(long index, byte[] entry, @Nullable Object local);
+  boolean apply(long index, byte[] entry, @Nullable Object local);
 
   /**
    * Takes a cheap copy of the state at the index. Only Raft-internal entries lie between the last

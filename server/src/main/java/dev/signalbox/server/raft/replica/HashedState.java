@@ -53,13 +53,14 @@ public final class HashedState implements Applier, AutoCloseable {
   }
 
   @Override
-  public void apply(long index, byte[] entry, @Nullable Object local) {
-    applier.apply(index, entry, local);
+  public boolean apply(long index, byte[] entry, @Nullable Object local) {
+    boolean urgent = applier.apply(index, entry, local);
     if (last / entriesPerHash != index / entriesPerHash) {
       StateCodec.Copy copy = applier.copy();
       hashing.execute(() -> hashed(index, copy));
     }
     last = index;
+    return urgent;
   }
 
   private void hashed(long index, StateCodec.Copy copy) {

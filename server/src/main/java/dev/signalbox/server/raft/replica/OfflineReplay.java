@@ -54,7 +54,7 @@ public final class OfflineReplay implements Applier {
   }
 
   @Override
-  public void apply(long index, byte[] bytes, @Nullable Object local) {
+  public boolean apply(long index, byte[] bytes, @Nullable Object local) {
     Entry entry = Entry.decode(bytes);
     List<Run> ended = new ArrayList<>();
     for (Command command : entry.commands()) {
@@ -66,6 +66,7 @@ public final class OfflineReplay implements Applier {
       check.applied(state, ended);
     }
     ended.stream().filter(run -> archive.find(run.id()).isEmpty()).forEach(unrecorded::add);
+    return false;
   }
 
   @Override

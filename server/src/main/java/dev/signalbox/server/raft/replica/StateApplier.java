@@ -103,7 +103,7 @@ public final class StateApplier implements Applier {
   }
 
   @Override
-  public void apply(long index, byte[] entry, @Nullable Object local) {
+  public boolean apply(long index, byte[] entry, @Nullable Object local) {
     Proposer.Batch batch = local instanceof Proposer.Batch b ? b : null;
     Entry read =
         batch == null ? Entry.decode(entry) : new Entry(Entry.timeMs(entry), batch.commands());
@@ -144,6 +144,8 @@ public final class StateApplier implements Applier {
         batch.outcomes().get(i).complete(decisions.get(i));
       }
     }
+    // Followers must learn of this commit at once if their workers or clients may be waiting.
+    return !effects.isEmpty() || !ended.isEmpty();
   }
 
   private void wake(Decision decision) {

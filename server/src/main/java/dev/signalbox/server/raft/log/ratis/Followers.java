@@ -4,9 +4,13 @@ import dev.signalbox.server.raft.log.Group;
 import dev.signalbox.server.raft.log.LeadershipChecks;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
@@ -16,9 +20,13 @@ import org.apache.ratis.server.leader.LogAppender;
 
 /**
  * The leader's view of its followers. A follower learns of a commit with the next entry or
- * heartbeat, up to 200 ms later. The leader therefore sends an extra heartbeat as a commit notice.
+ * heartbeat, up to 200 ms later. The leader therefore sends an extra heartbeat as a commit notice:
+ * at once if a task or read is waiting, and otherwise after a short delay, in which the next entry
+ * can make it unnecessary.
  */
 final class Followers {
+  static final Executor AFTER_NOTICE_DELAY =
+      CompletableFuture.delayedExecutor(10, TimeUnit.MILLISECONDS, Runnable::run);
 
   /** How long after a snapshot chunk the leader retains later entries for the follower. */
   private static final long CATCH_UP_NS = TimeUnit.SECONDS.toNanos(30);
@@ -39,7 +47,14 @@ final class Followers {
   private final LeadershipChecks checks;
   private volatile long applied = -1;
 
-  Followers(LeadershipChecks checks) {
+  /** The highest log index whose commit must be announced to followers without delay. */
+  private final AtomicLong due = new AtomicLong(-1);
+
+  private final Executor delayed;
+  private final AtomicBoolean timerSet = new AtomicBoolean();
+
+  Followers(LeadershipChecks checks, Executor delayed) {
+    this.delayed = delayed;
     this.checks = checks;
   }
 
@@ -94,8 +109,25 @@ final class Followers {
   /** See {@link Group#confirmLeadership}. */
   CompletionStage<Void> confirmLeadership(long term, long commitIndex) {
     CompletionStage<Void> confirmed = checks.start(term, commitIndex);
+    announce(commitIndex);
+    // Once leadership is confirmed, sends the commit index to the followers at once, because a read
+    // on a follower waits until it has applied as much as the leader.
+    return confirmed.thenRun(() -> appenders.values().forEach(this::announceCommitted));
+  }
+
+  private void announceCommitted(LogAppender appender) {
+    urgent(appender.getRaftLog().getLastCommittedIndex());
+    heartbeatIfDue(appender);
+  }
+
+  private void announce(long index) {
+    urgent(index);
     appenders.values().forEach(this::heartbeatIfDue);
-    return confirmed;
+  }
+
+  /** Announces this entry's commit to the followers as soon as it has been {@link #applied}. */
+  void urgent(long index) {
+    due.accumulateAndGet(index, Math::max);
   }
 
   /** Called before sending a request. Returns the leadership check number for {@link #accepted}. */
@@ -115,6 +147,19 @@ final class Followers {
       if (index == appender.getRaftLog().getLastCommittedIndex()) {
         heartbeatIfDue(appender);
       }
+    }
+    setTimer();
+  }
+
+  private void setTimer() {
+    long index = applied;
+    if (due.get() < index && !appenders.isEmpty() && timerSet.compareAndSet(false, true)) {
+      delayed.execute(
+          () -> {
+            timerSet.set(false);
+            announce(index);
+            setTimer();
+          });
     }
   }
 
@@ -141,7 +186,7 @@ final class Followers {
         checks.startedAfter(asked.getOrDefault(follower, 0L))
             && checks.isInQuorum(follower.toString());
     if (known != null
-        && (known.commit < applied || checkDue)
+        && (known.commit < Math.min(applied, due.get()) || checkDue)
         && known.last + 1 >= appender.getRaftLog().getNextIndex()) {
       appender.triggerHeartbeat();
     }

@@ -70,7 +70,7 @@ final class StateMachineBridge extends BaseStateMachine {
 
   StateMachineBridge(RatisMember.Wiring wiring, GroupFile group, Opened opened) {
     this.checks = new LeadershipChecks(wiring.config().membership().self(), this::voterSets);
-    this.followers = new Followers(checks);
+    this.followers = new Followers(checks, Followers.AFTER_NOTICE_DELAY);
     this.applier = wiring.applier();
     this.snapshots = wiring.store();
     this.events = wiring.events();
@@ -232,7 +232,9 @@ final class StateMachineBridge extends BaseStateMachine {
     long index = at.getIndex();
     long startNs = System.nanoTime();
     try {
-      applier.apply(index, bytes, proposal == null ? null : proposal.local());
+      if (applier.apply(index, bytes, proposal == null ? null : proposal.local())) {
+        followers.urgent(index);
+      }
     } catch (RuntimeException | Error bug) {
       detached = true;
       events.applierFailed(bug);

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.server.raft.log.LeadershipChecks;
 import java.lang.reflect.Proxy;
+import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.List;
+import java.util.Queue;
 import java.util.function.Function;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -22,8 +24,8 @@ final class FollowersTest {
 
   private final LeadershipChecks checks =
       new LeadershipChecks("n1", () -> List.of(List.of("n1", "n2")));
-
-  private final Followers followers = new Followers(checks);
+  private final Queue<Runnable> timers = new ArrayDeque<>();
+  private final Followers followers = new Followers(checks, timers::add);
   private long lastIndex;
   private long commitIndex;
   private int notices;
@@ -66,6 +68,11 @@ final class FollowersTest {
   }
 
   private void commit(long index) {
+    followers.urgent(index);
+    commitQuietly(index);
+  }
+
+  private void commitQuietly(long index) {
     commitIndex = index;
     followers.applied(index);
   }
@@ -112,6 +119,38 @@ final class FollowersTest {
     acknowledge(0, 1, 0);
     assertThat(confirmed).isNotDone();
     assertThat(notices).as("heartbeats once the entries are stored").isOne();
+  }
+
+  @Test
+  void unawaitedCommitNotificationIsDelayedButNotLost() {
+    lastIndex = 1;
+    acknowledge(0, 1, 0);
+    commitQuietly(1);
+    lastIndex = 2;
+    acknowledge(1, 1, 1);
+    commitQuietly(2);
+
+    timers.remove().run();
+    assertThat(notices).as("the second entry has carried the first notice").isZero();
+    timers.remove().run();
+    assertThat(notices).isOne();
+    assertThat(timers).isEmpty();
+  }
+
+  @Test
+  void readDoesNotWaitForTheDelayOfAnEntryThatCommitsDuringItsCheck() {
+    checks.lead(1);
+    lastIndex = 1;
+    var confirmed = followers.confirmLeadership(1, 0);
+    long check = followers.sending(FOLLOWER);
+    acknowledge(0, 1, 0);
+    commitQuietly(1);
+    assertThat(notices).isZero();
+
+    followers.accepted(FOLLOWER, 1, check);
+
+    assertThat(confirmed).isCompleted();
+    assertThat(notices).isOne();
   }
 
   @Test

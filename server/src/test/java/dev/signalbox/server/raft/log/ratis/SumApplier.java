@@ -129,7 +129,7 @@ final class SumApplier implements Applier {
   }
 
   @Override
-  public void apply(long index, byte[] entry, @Nullable Object local) {
+  public boolean apply(long index, byte[] entry, @Nullable Object local) {
     if (ByteBuffer.wrap(entry).getLong() == blockAt) {
       try {
         released.await();
@@ -139,6 +139,7 @@ final class SumApplier implements Applier {
     }
     onApply.accept(ByteBuffer.wrap(entry).getLong());
     add(index, entry, local);
+    return true;
   }
 
   private synchronized void add(long index, byte[] entry, @Nullable Object local) {
