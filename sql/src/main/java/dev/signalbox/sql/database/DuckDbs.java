@@ -63,6 +63,10 @@ public final class DuckDbs {
     if (path.isEmpty() || path.equals(":memory:")) {
       return attach(new Attached(engine(beside), ":memory:", "memory", false, null), terminal);
     }
+    if (path.matches("[^;:]*\\?\\w+=.*")) {
+      terminal.line(
+          "Warning: \"?\" and the text after it are part of the DuckDB file's name. Settings follow a \";\".");
+    }
     DuckDbFile.of(path).ifPresent(DuckDbFile::createIfMissing);
     return open(
         path, terminal, () -> new DuckDb(new OwnInstance(DuckDbEngine.connect(path, beside))));

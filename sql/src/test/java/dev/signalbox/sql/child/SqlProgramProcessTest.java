@@ -165,6 +165,12 @@ class SqlProgramProcessTest {
   }
 
   @Test
+  void settingsAfterAQuestionMarkGetAWarning() throws Exception {
+    Result result = Setup.in(dir).datasource("duckdb:own.db?threads=1").run("select 1");
+    assertThat(result.stderr()).contains("part of the DuckDB file's name");
+  }
+
+  @Test
   void aLongWaitForTheDatabaseIsReported() throws Exception {
     Files.createDirectories(dir.resolve("d"));
     SqlChild child;

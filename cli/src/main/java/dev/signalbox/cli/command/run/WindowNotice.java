@@ -16,7 +16,8 @@ final class WindowNotice {
     if (request.containsParams("window_date")
         && !run.containsParams("tick")
         && run.getSpec().toString().contains("${run.date")) {
-      return Optional.of("warning: window_date does not change run.date; -p tick=DATE sets both");
+      return Optional.of(
+          "warning: window_date does not change run.date; to repeat a scheduled run, give its scheduled time instead: -p tick=TIME");
     }
     if (!run.containsParams("window_start")
         || !run.containsParams("window_end")

@@ -116,14 +116,19 @@ final class RunWindowsTest {
   }
 
   private static Submission dated(String schedule, String date) {
-    return dated("x", schedule, date);
+    return dated("${params.window_date}", schedule, date);
   }
 
   private static Submission dated(String word, String schedule, String date) {
-    byte[] text =
-        "{command: ['%s'], schedule: %s}"
-            .formatted(word, schedule)
-            .getBytes(StandardCharsets.UTF_8);
+    return datedJob("{command: ['%s'], schedule: %s}".formatted(word, schedule), date);
+  }
+
+  private static List<String> warnings(Submission run) {
+    return run.origin().details().carryover().warnings();
+  }
+
+  private static Submission datedJob(String job, String date) {
+    byte[] text = job.getBytes(StandardCharsets.UTF_8);
     var file = (JobFile.Result.Good) JobFile.parse(text, new JobFile.Defaults("job", "/"));
     return new RunWindows(InstantSource.system(), () -> FeatureLevel.CURRENT)
         .addTo(Submission.of(file.spec()).withParams(Map.of("window_date", date)), file.schedule());
@@ -146,9 +151,9 @@ final class RunWindowsTest {
       String schedule, String date, String end) {
     Submission plain = dated(schedule, date);
     assertThat(plain.params()).isEqualTo(Map.of("window_date", date));
-    assertThat(plain.origin().details().carryover().warnings()).hasSize(end == null ? 0 : 1);
+    assertThat(warnings(plain)).hasSize(end == null ? 0 : 1);
     Submission needing = dated("${params.window_end}", schedule, date);
-    assertThat(needing.origin().details().carryover().warnings()).isEmpty();
+    assertThat(warnings(needing)).isEmpty();
     if (end != null) {
       assertThat(needing.params()).containsEntry("window_end", end);
     }
@@ -171,15 +176,49 @@ final class RunWindowsTest {
 
   @Test
   void aDateInsideAMonthGetsAWarning() {
-    assertThat(
-            dated("'0 4 1 * *', window: 1M", "2026-11-15")
-                .origin()
-                .details()
-                .carryover()
-                .warnings())
+    assertThat(warnings(dated("'0 4 1 * *', window: 1M", "2026-11-15")))
         .singleElement()
         .asString()
         .contains("only 2026-11-15", "starts on 2026-11-01", "tick=2026-12-01T04:00:00Z");
+  }
+
+  @Test
+  void aCopyThatReplacesTheWindowGetsTheDayInTheZoneOfTheSchedule() {
+    String job =
+        """
+        schedule: {cron: "0 3 * * *", timezone: America/New_York}
+        window: 1d
+        sql: select now() as ts
+        into: {table: events, mode: window, column: ts}
+        """;
+    assertThat(datedJob(job, "2026-03-02").params())
+        .containsEntry("window_start", "2026-03-02T00:00:00-05:00")
+        .containsEntry("window_end", "2026-03-03T00:00:00-05:00");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "command: [./report.sh]",
+        "command: [x, '${params.window_date}', '${params.window_end:-}']",
+        "sql: select getvariable('window_start')"
+      })
+  void aTaskThatMayReadTheUnsetBoundsGetsAWarningWithTheScheduledTime(String task) {
+    Submission run = datedJob(task + "\nschedule: '0 3 * * *'\nwindow: 1d", "2026-03-02");
+    assertThat(run.params()).containsOnlyKeys("window_date");
+    assertThat(warnings(run))
+        .singleElement()
+        .asString()
+        .contains("window_start and window_end are not set", "tick=2026-03-03T03:00:00Z");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"2026-02-30", "20260302", "03/02/2026"})
+  void aMistypedDateIsReported(String date) {
+    assertThat(warnings(dated("'@daily'", date))).singleElement().asString().contains("not a date");
+    assertThatThrownBy(() -> dated("${params.window_end}", "'@daily'", date))
+        .isInstanceOf(ServiceException.class)
+        .hasMessageContaining("not a date");
   }
 
   @Test
