@@ -149,7 +149,8 @@ class SqlProgramProcessTest {
   @Test
   void aNewDatabaseFileIsCompleteWhenAnotherProgramCanFirstSeeIt() throws Exception {
     for (String options : List.of("", ";storage_compatibility_version=latest")) {
-      Path file = Files.createTempDirectory(dir, "own").resolve("new.db");
+      Path own = Files.createTempDirectory(dir, "own");
+      Path file = own.resolve("new.db");
       Setup setup = Setup.in(dir).datasource("duckdb:" + file + options);
       SqlChild child = setup.start("create table t as select 7 as i");
       while (!file.toFile().exists() && child.process.isAlive()) {
@@ -160,7 +161,7 @@ class SqlProgramProcessTest {
       assertThat(child.finish().exitCode()).isZero();
       assertThat(firstSize).as("DuckDB's three headers").isGreaterThanOrEqualTo(3 * 4096);
       assertThat(setup.run("from new.t").rows(1)).containsExactly(List.of(new Value.Int(7)));
-      assertThat(file.getParent().toFile().list()).containsExactly("new.db");
+      assertThat(own.toFile().list()).containsExactly("new.db");
     }
   }
 
