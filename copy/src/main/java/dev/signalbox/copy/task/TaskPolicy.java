@@ -93,6 +93,13 @@ final class TaskPolicy implements LoadPolicy {
 
   @Override
   public RunWindow window(SourceColumn source, TargetColumn column) {
+    if (RunWindow.hasOnlyDate(context.program().params())
+        && SqlTypes.family(source.type().id()) != TypeId.DATE) {
+      context
+          .log()
+          .line(
+              "Warning: the run has only window_date, so it replaces that day in UTC. For another time zone, give window_start and window_end too.");
+    }
     boolean local =
         SqlTypes.family(source.type().id()) == TypeId.TIMESTAMP
             || (source.origin() == SourceColumn.Origin.SESSION_TIME

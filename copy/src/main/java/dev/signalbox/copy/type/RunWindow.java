@@ -26,13 +26,18 @@ import java.util.function.Function;
  */
 public record RunWindow(OffsetDateTime start, OffsetDateTime end, boolean local) {
   public static RunWindow of(Map<String, String> params) {
-    if (params.containsKey("window_date")
-        && !params.containsKey("window_start")
-        && !params.containsKey("window_end")) {
+    if (hasOnlyDate(params)) {
       OffsetDateTime day = bound(params, "window_date");
       return new RunWindow(day, day.plusDays(1), false);
     }
     return new RunWindow(bound(params, "window_start"), bound(params, "window_end"), false);
+  }
+
+  /** Whether the window is a day without a time zone, which is then taken as UTC. */
+  public static boolean hasOnlyDate(Map<String, String> params) {
+    return params.containsKey("window_date")
+        && !params.containsKey("window_start")
+        && !params.containsKey("window_end");
   }
 
   /** The window for a source's timestamps without a zone, which are in its session's zone. */

@@ -373,6 +373,13 @@ abstract class FollowingTablesContract {
     assertThat(rows("id")).isEqualTo("2");
   }
 
+  @Test
+  void aDateAloneWarnsThatItsDayIsInUtcIfTheColumnHasTimes() throws Exception {
+    copies.params = Map.of("window_date", "2026-03-01");
+    copy("select 1 id, timestamp '2026-03-01 12:00:00' as day", Mode.WINDOW);
+    assertThat(copies.log()).contains("Warning: the run has only window_date", "UTC");
+  }
+
   private void replicateDay(OwnDriver source, int day) throws Exception {
     copies.params =
         Map.of("window_start", "2026-03-0" + day, "window_end", "2026-03-0" + (day + 1));
