@@ -117,7 +117,9 @@ class EmulatorCopyTest {
       assertThat(ok(remote.run("select id from kept")).rows())
           .containsExactly(List.of(new Value.Int(1)));
       CopySpec loose = new CopySpec("", url, "kept", Mode.REPLACE, List.of(), "", false);
-      ok(copy(duck, "select 'a' as name", loose));
+      Result replaced = copy(duck, "select 'a' as name", loose);
+      assertThat(replaced.exitCode()).as(replaced.stderr()).isZero();
+      assertThat(replaced.stderr()).contains("Warning: the result has none of the table's columns");
       assertThat(ok(remote.run("select * from kept")).rows())
           .containsExactly(List.of(Value.Text.of("a")));
     }

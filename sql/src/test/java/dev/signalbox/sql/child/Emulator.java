@@ -46,7 +46,7 @@ public enum Emulator {
     assumeTrue(InstalledServers.AS_ROOT, "a network namespace needs root");
     String name = name().toLowerCase(Locale.ROOT);
     List<String> command = new ArrayList<>(List.of("unshare", "--net"));
-    command.addAll(List.of("../testing/warehouses/start", name, "23200", dir.toString()));
+    command.addAll(List.of(Warehouse.START, name, "23200", dir.toString()));
     if (this == REDSHIFT) {
       command.add("/tmp/.s.PGSQL." + RealServers.postgresPort());
     }

@@ -22,6 +22,8 @@ public enum Warehouse {
   SPARK("jdbc:hive2://127.0.0.1:%s/%s", "ThriftBinaryCLIService on port"),
   CLICKHOUSE("jdbc:clickhouse://127.0.0.1:%s/%s?compress=false", "ClickHouse started");
 
+  static final String START =
+      System.getProperty("signalbox.test.root", "..") + "/testing/warehouses/start";
   public static final Path DRIVERS =
       Path.of(
           System.getenv().getOrDefault("SIGNALBOX_TEST_WAREHOUSES", "/opt/signalbox-warehouses"),
@@ -58,11 +60,7 @@ public enum Warehouse {
         port = String.valueOf(InstalledServers.freePort());
         Path home = Files.createTempDirectory("warehouse");
         InstalledServers.start(
-            List.of(
-                "../testing/warehouses/start",
-                name().toLowerCase(Locale.ROOT),
-                port,
-                home.toString()),
+            List.of(START, name().toLowerCase(Locale.ROOT), port, home.toString()),
             home.resolve("log"),
             ready);
         PORTS.put(this, port);
