@@ -16,9 +16,11 @@ import dev.signalbox.api.v1.TaskSpec;
 import dev.signalbox.api.v1.WaitFor;
 import dev.signalbox.e2e.support.Await;
 import dev.signalbox.e2e.support.Client;
+import dev.signalbox.e2e.support.Launcher;
 import dev.signalbox.e2e.support.SmallDisk;
 import dev.signalbox.e2e.support.TestServer;
 import io.grpc.StatusRuntimeException;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -39,8 +41,8 @@ class RestartTest {
 
   private static final int RUNS = 100;
 
-  /** An open-file limit that lets a server start, but is too low for its full load. */
-  private static final int FEW_FILES = 200;
+  /** Open files besides its jars that let a server start, but are too few for its full load. */
+  private static final int FEW_FILES = 42;
 
   /** Each line takes 0.1 s. Use {@code -Dsignalbox.lines=300} for a 30 s script. */
   private static final int LINES = Integer.getInteger("signalbox.lines", 50);
@@ -163,11 +165,15 @@ class RestartTest {
     if (!supervisorDies || random.nextBoolean()) {
       server.kill();
       disk.free();
-      server.limitOpenFiles(random.nextInt(4) == 0 ? FEW_FILES : 0);
+      server.limitOpenFiles(random.nextInt(4) == 0 ? serverJars() + FEW_FILES : 0);
       server.restart();
     }
     disk.free();
     return supervisorDies;
+  }
+
+  private static int serverJars() throws IOException {
+    return Files.readString(Launcher.root().resolve("target/dist/cp/server")).split(":", -1).length;
   }
 
   private static boolean succeeded(String what, TestServer server, Job job, boolean supervisorDied)
