@@ -64,11 +64,31 @@ final class RecoveryTest {
 
   @Test
   void killsDetachedProcessByItsMarker() throws Exception {
-    ProcessBuilder builder = new ProcessBuilder("setsid", "sleep", "1000");
+    ProcessBuilder builder = new ProcessBuilder("setsid", "sh", "-c", "echo; read line");
     builder.environment().put(ProcessTable.MARKER, "mark-4711");
     Process left = builder.start();
+    // During an exec, /proc shows an empty environment. The next test covers that.
+    assertThat(left.getInputStream().read()).isEqualTo('\n');
     sweep(0, 0, "mark-4711");
     assertThat(left.waitFor()).isEqualTo(128 + 9);
+  }
+
+  @Test
+  void killsDetachedProcessByItsLimitWhileItExecs() throws Exception {
+    String limit = "--rttime=" + ProcessTable.markOf("mark-4712") + ":";
+    String forever = "exec sh -c \"$0\" \"$0\"";
+    for (int round = 0; round < 20; round++) {
+      Process left =
+          new ProcessBuilder("prlimit", limit, "setsid", "sh", "-c", "echo; " + forever, forever)
+              .start();
+      try {
+        assertThat(left.getInputStream().read()).isEqualTo('\n');
+        sweep(0, 0, "mark-4712");
+        assertThat(left.waitFor()).isEqualTo(128 + 9);
+      } finally {
+        left.destroyForcibly();
+      }
+    }
   }
 
   @Test
