@@ -18,8 +18,10 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.eclipse.jetty.http.UriCompliance;
+import org.eclipse.jetty.io.ByteBufferPool;
 import org.eclipse.jetty.io.Connection;
 import org.eclipse.jetty.io.EofException;
+import org.eclipse.jetty.io.RetainableByteBuffer;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.HttpConfiguration;
 import org.eclipse.jetty.server.HttpConnectionFactory;
@@ -43,7 +45,7 @@ public final class HttpServer implements AutoCloseable {
   private static final int PLATFORM_THREADS_MAX = 16;
   private static final long DRAIN_MS_MAX = 500;
 
-  private final Server jetty = new Server(threads());
+  private final Server jetty = newJetty();
   private final GracefulHandler requests = new GracefulHandler();
   private final ServerConnector connector;
   private final Connections connections;
@@ -105,7 +107,22 @@ public final class HttpServer implements AutoCloseable {
     return routes;
   }
 
-  static QueuedThreadPool threads() {
+  /**
+   * Buffers are not pooled. After a malformed request, Jetty 12.1 can read into a buffer that it
+   * has released, which would corrupt the request of the connection that got the buffer next.
+   */
+  static Server newJetty() {
+    ByteBufferPool unpooled =
+        new ByteBufferPool.NonPooling() {
+          @Override
+          public RetainableByteBuffer.Mutable acquire(int size, boolean direct) {
+            return super.acquire(size, false);
+          }
+        };
+    return new Server(threads(), null, unpooled);
+  }
+
+  private static QueuedThreadPool threads() {
     QueuedThreadPool threads = new QueuedThreadPool(PLATFORM_THREADS_MAX, 1);
     threads.setName("http");
     threads.setDaemon(true);

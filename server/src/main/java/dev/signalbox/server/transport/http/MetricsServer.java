@@ -32,7 +32,7 @@ public final class MetricsServer implements AutoCloseable {
   private static final List<String> PATHS =
       List.of(ServerRoutes.METRICS, ServerRoutes.LIVENESS, ServerRoutes.READINESS);
 
-  private final Server jetty = new Server(HttpServer.threads());
+  private final Server jetty = HttpServer.newJetty();
   private final HttpServer.Served served;
   private final Gate gate;
   private final ServerConnector connector;
