@@ -176,9 +176,12 @@ public final class Versions {
     Parts old = state.datasets().parts().runs(job.name(), RunMetadata.of(run).inputs().key());
     boolean complete = succeeded && origin.scope() != Origin.Scope.PART;
     Optional<Part> before = old.at(window);
+    List<String> changed = changed(state, run.submission());
+    if (!changed.isEmpty()) {
+      OverwrittenRuns.mark(step, run, window, changed);
+    }
     boolean outdated =
-        (!complete && before.filter(Part::outdated).isPresent())
-            || !changed(state, run.submission()).isEmpty();
+        (!complete && before.filter(Part::outdated).isPresent()) || !changed.isEmpty();
     boolean replaces = complete && state.lineage().kindOfJob(job.name()) == DatasetKind.SNAPSHOT;
     Parts next =
         old.with(

@@ -6,6 +6,7 @@ import dev.signalbox.core.run.Attempt;
 import dev.signalbox.core.run.Change;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.TaskRef;
+import dev.signalbox.core.run.TaskState;
 import dev.signalbox.core.run.WorkerId;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,6 +14,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,8 +51,24 @@ public final class ReservationRules {
 
   boolean hasLapsed(Reservations.Head head) {
     return state != null
-        && !oldAttempts(state).isEmpty()
-        && lapsed.computeIfAbsent(head.position(), _ -> isBlocked(state, head));
+        && (isPremature(state, head)
+            || (!oldAttempts(state).isEmpty()
+                && lapsed.computeIfAbsent(head.position(), _ -> isBlocked(state, head))));
+  }
+
+  /**
+   * A queued retry is indexed by the requirements of all tasks that it will run. Only those of its
+   * ready tasks reserve anything, or a task would hold back the one that it needs.
+   */
+  private static boolean isPremature(QueueView view, Reservations.Head head) {
+    if (head.queueKey().begun()) {
+      return false;
+    }
+    Run run = view.run(new TaskRef(head.position().run(), head.position().task()));
+    return run.task(head.position().task()).state() == TaskState.WAITING
+        && IntStream.range(0, run.tasks().size())
+            .filter(task -> run.task(task).state() == TaskState.READY)
+            .noneMatch(task -> Requirements.of(run, task).equals(head.asked()));
   }
 
   /** The workers that the task could use, except those that stalled attempts keep it from. */

@@ -254,6 +254,30 @@ class DatasetRulesTest {
     assertThat(status("z", 1)).isEqualTo("COMPLETE");
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "new write, old write, old then, new then, OUTDATED",
+    "new write, old write, new then, old then, OUTDATED",
+    "old write, new write, old then, new then, COMPLETE"
+  })
+  void ofTwoOverlappingRunsTheLastWriteDecidesWhetherTheDataIsOutdated(
+      String first, String second, String third, String fourth, String status) {
+    job("c", "tasks: {write: {script: x, reads: a, produces: z}, then: {script: x, needs: write}}");
+    data.update("a", 1);
+    RunId older = data.run("c", 1);
+    data.update("a", 1);
+    RunId newer = data.run("c", 1);
+    for (String step : List.of(first, second, third, fourth)) {
+      driver.current = step.startsWith("old") ? older : newer;
+      driver.succeed(step.substring("old ".length()));
+      driver.pass(1);
+    }
+    assertThat(status("z", 1)).isEqualTo(status);
+    driver.current = newer;
+    assertThat(warnings().stream().anyMatch(text -> text.startsWith("r1 may have overwritten")))
+        .isEqualTo(status.equals("OUTDATED"));
+  }
+
   @Test
   void eachScheduledWriterMustWriteItsShare() {
     job("eu", DAILY + "produces: a");

@@ -3,7 +3,9 @@ package dev.signalbox.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.JobRules;
 import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.registry.After;
 import dev.signalbox.core.registry.JobDefinition;
@@ -38,6 +40,7 @@ class ScheduleReferenceTest {
   private static final int JOBS = Integer.getInteger("signalbox.schedules", 100);
   private static final long SEED = Long.getLong("signalbox.seed", 1);
   private static final long MINUTE_MS = 60_000;
+  private static final int LASTS = 9;
   private static final long FIRST = Instant.parse("2026-01-01T00:00:00Z").getEpochSecond() / 60;
   private static final int MINUTES = 2 * 365 * 24 * 60;
   private static final List<String> ZONES =
@@ -72,7 +75,7 @@ class ScheduleReferenceTest {
     List<Given> jobs = IntStream.range(0, JOBS).mapToObj(this::job).toList();
     Map<String, List<String>> after = after(jobs);
     List<Trouble> troubles = troubles();
-    Map<String, List<Began>> engine = engine(jobs, after, troubles);
+    Map<String, List<Began>> engine = engine(jobs, after, troubles, JobRules.V0_4);
     int runs = 0;
     for (PlainJob job : plain(jobs, after, troubles)) {
       assertThat(difference(engine.getOrDefault(job.name(), List.of()), job.began()))
@@ -81,6 +84,49 @@ class ScheduleReferenceTest {
       runs += job.began().size();
     }
     assertThat(runs).isGreaterThan(JOBS * 100);
+  }
+
+  /** The reference runs a job's times in order, so only the outcome is compared. */
+  @Test
+  @Tag("long")
+  @Timeout(900)
+  void timesThatOvertakeEachRunOnceAndAfterTheirUpstreamRuns() throws IOException {
+    List<Given> jobs =
+        IntStream.range(0, JOBS / 2)
+            .mapToObj(this::job)
+            .map(
+                job ->
+                    new Given(
+                        job.name(), job.rule(), job.zone(), CatchUp.ALL, Overlap.QUEUE, LASTS))
+            .toList();
+    Map<String, List<String>> after = after(jobs);
+    List<Trouble> troubles = troubles();
+    Map<String, List<Began>> engine = engine(jobs, after, troubles, JobRules.UNSET);
+    int overtaken = 0;
+    for (PlainJob job : plain(jobs, after, troubles)) {
+      List<Began> runs = engine.getOrDefault(job.name(), List.of());
+      TreeMap<Long, Long> starts = new TreeMap<>();
+      for (int run = 0; run < runs.size(); run++) {
+        Began own = runs.get(run);
+        assertThat(starts.put(own.due(), own.at())).as("%s repeats %s", job.name(), own).isNull();
+        assertThat(run == 0 || runs.get(run - 1).at() + LASTS <= own.at())
+            .as("%s overlaps at %s", job.name(), own)
+            .isTrue();
+        overtaken += own.due() < starts.lastKey() ? 1 : 0;
+      }
+      assertThat(job.began().stream().map(Began::due).filter(due -> !starts.containsKey(due)))
+          .as("the times that %s has not run", job.name())
+          .isEmpty();
+      for (String upstream : after.getOrDefault(job.name(), List.of())) {
+        for (Began other : engine.getOrDefault(upstream, List.of())) {
+          Map.Entry<Long, Long> reader = starts.ceilingEntry(other.due());
+          assertThat(reader == null || other.at() + LASTS <= reader.getValue())
+              .as("%s ran %s before %s of %s had ended", job.name(), reader, other, upstream)
+              .isTrue();
+        }
+      }
+    }
+    assertThat(overtaken).isPositive();
   }
 
   /** Describes only the first difference, because there can be thousands. */
@@ -113,7 +159,7 @@ class ScheduleReferenceTest {
         List.of(
             new Trouble(FIRST + 10_000, What.NOBODY_LEADS, 0),
             new Trouble(FIRST + 20_000, What.ANOTHER_LEADS, 0));
-    Map<String, List<Began>> engine = engine(List.of(daily), Map.of(), troubles);
+    Map<String, List<Began>> engine = engine(List.of(daily), Map.of(), troubles, JobRules.UNSET);
     assertThat(engine.get("job-0"))
         .isEqualTo(plain(List.of(daily), Map.of(), troubles).getFirst().began())
         .isNotEqualTo(plain(List.of(wrong), Map.of(), troubles).getFirst().began());
@@ -194,8 +240,9 @@ class ScheduleReferenceTest {
 
   // ---- real scheduler ----
 
+  /** Jobs with {@code after} get the {@code rules}. Those of 0.4 keep their times in order. */
   private static Map<String, List<Began>> engine(
-      List<Given> jobs, Map<String, List<String>> after, List<Trouble> troubles)
+      List<Given> jobs, Map<String, List<String>> after, List<Trouble> troubles, JobRules rules)
       throws IOException {
     Map<String, List<Began>> began = new HashMap<>();
     LedCluster[] cluster = new LedCluster[1];
@@ -208,7 +255,7 @@ class ScheduleReferenceTest {
                     .computeIfAbsent(run.spec().name(), any -> new ArrayList<>())
                     .add(new Began(due(run), cluster[0].nowMs() / MINUTE_MS)));
     cluster[0].lead();
-    cluster[0].apply(jobs.stream().map(job -> definition(job, after)).toList());
+    cluster[0].apply(jobs.stream().map(job -> definition(job, after, rules)).toList());
     for (Trouble trouble : troubles) {
       cluster[0].passBefore(trouble.minute() * MINUTE_MS);
       switch (trouble.what()) {
@@ -230,7 +277,8 @@ class ScheduleReferenceTest {
     return OffsetDateTime.parse(tick).toEpochSecond() / 60;
   }
 
-  private static JobDefinition definition(Given job, Map<String, List<String>> after) {
+  private static JobDefinition definition(
+      Given job, Map<String, List<String>> after, JobRules rules) {
     Schedule schedule =
         new Schedule(
                 List.of(job.rule().text()),
@@ -242,7 +290,9 @@ class ScheduleReferenceTest {
                 job.catchUp() == CatchUp.WITHIN ? 6 * 3_600_000 : 0,
                 job.overlap())
             .about(Window.OF_TICKS, new After(after.getOrDefault(job.name(), List.of()), 0));
-    TaskSpec task = TaskSpec.of("main", new Action.Command(List.of("true")));
+    TaskSpec task =
+        TaskSpec.of("main", new Action.Command(List.of("true")))
+            .with(TaskOption.RULES, after.containsKey(job.name()) ? rules : JobRules.UNSET);
     return new JobDefinition(JobSpec.of(job.name(), task), 0, schedule, "", "");
   }
 

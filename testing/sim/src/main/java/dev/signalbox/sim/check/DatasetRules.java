@@ -6,10 +6,12 @@ import dev.signalbox.core.dataset.DataWindow;
 import dev.signalbox.core.dataset.Dataset;
 import dev.signalbox.core.dataset.DatasetRequest;
 import dev.signalbox.core.dataset.DatasetUpdate;
+import dev.signalbox.core.dataset.DatasetWaits;
 import dev.signalbox.core.dataset.DatasetsChanged;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.machine.Command;
 import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.machine.Event;
@@ -54,7 +56,7 @@ final class DatasetRules {
   private final Set<String> acknowledged = new TreeSet<>();
 
   /** A run that is live or has failed, and that may write the dataset. */
-  private record Writer(RunId run, String dataset, String day) {
+  private record Writer(RunId run, String job, String dataset, String day) {
     boolean concerns(String otherDataset, String otherDay) {
       return dataset.equals(otherDataset)
           && (day.isEmpty() || otherDay.isEmpty() || day.equals(otherDay));
@@ -121,7 +123,8 @@ final class DatasetRules {
         Stream.concat(
                 task.get(TaskOption.DATASETS).produces().stream(),
                 Stream.of(Programs.ANNOUNCED).filter(_ -> run.spec().name().startsWith("producer")))
-            .forEach(dataset -> writers.add(new Writer(run.id(), dataset, day(run))));
+            .forEach(
+                dataset -> writers.add(new Writer(run.id(), run.spec().name(), dataset, day(run))));
       }
     } else if (event instanceof Event.OfRun(RunEvent.RunEnded end)
         && end.state() == RunState.SUCCEEDED) {
@@ -130,8 +133,14 @@ final class DatasetRules {
       failed.add(end.run());
     } else if (event instanceof DatasetsChanged(Dataset dataset, boolean _)) {
       String day = day(dataset.last().content());
+      DatasetUpdate.Producer by = dataset.last().producer();
+      // From feature level 6, another job's update does not end a failure.
+      boolean endsAll = by.run() == 0 || !history.state().level().has(Feature.DATASET_FACTS);
       writers.removeIf(
-          writer -> writer.concerns(dataset.name(), day) && failed.contains(writer.run()));
+          writer ->
+              writer.concerns(dataset.name(), day)
+                  && failed.contains(writer.run())
+                  && (endsAll || writer.job().equals(by.job())));
     }
   }
 
@@ -217,8 +226,9 @@ final class DatasetRules {
       world.note("waiting task");
       Violation.unless(
           !triggers.covers(wait.dataset(), day(run)) || isBeingWritten(wait.dataset(), run),
-          "I14: %s missed its update",
-          run.id());
+          "I14: %s missed its update: %s",
+          run.id(),
+          DatasetWaits.describe(history.state(), run, live.task(), _ -> true));
     }
   }
 

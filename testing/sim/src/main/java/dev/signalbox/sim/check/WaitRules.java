@@ -4,6 +4,7 @@ import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.queue.Claim;
 import dev.signalbox.core.queue.Pools;
 import dev.signalbox.core.queue.Requirements;
+import dev.signalbox.core.reason.Reasons;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.run.TaskState;
@@ -12,6 +13,7 @@ import dev.signalbox.sim.world.Violation;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -69,8 +71,18 @@ public final class WaitRules {
       unexplained.removeAll(behind);
       explained.addAll(behind);
     }
-    Violation.unless(unexplained.isEmpty(), "idle: %s fit, and wait without a reason", unexplained);
+    if (!unexplained.isEmpty()) {
+      throw new Violation("idle", unexplained + " fit, and wait without a reason: " + rules);
+    }
     return yields;
+  }
+
+  /** The reasons that the product gives for each ready task. */
+  @Override
+  public String toString() {
+    return ready.stream()
+        .map(each -> each + " " + Reasons.of(state, each.run(), _ -> true))
+        .collect(Collectors.joining("\n"));
   }
 
   private boolean mayHoldBack(Ready holder, Ready other) {

@@ -317,10 +317,7 @@ public final class ReadinessWorkload extends Workload {
     }
     long runs = state().nextRun();
     openFailures().stream()
-        .filter(
-            _ ->
-                state().runs().values().stream()
-                    .noneMatch(live -> live.submission().cause() == Cause.RETRY))
+        .filter(_ -> state().runs().values().stream().noneMatch(ReadinessWorkload::isActiveRetry))
         .forEach(this::retry);
     // A task may still wait for its retry delay, or for a slot that another workload holds.
     boolean delayed =
@@ -336,6 +333,11 @@ public final class ReadinessWorkload extends Workload {
     } else if (runs == state().nextRun()) {
       machine.pass(1_000);
     }
+  }
+
+  /** A retry that waits for its inputs may need the retry of another failure. */
+  private static boolean isActiveRetry(Run run) {
+    return run.submission().cause() == Cause.RETRY && !RunMetadata.of(run).inputs().waiting();
   }
 
   private void checkNothingIsStuck() {
