@@ -76,6 +76,7 @@ public record DatasetText(Terminal terminal, ZoneId zone) {
         + JobText.detail("gaps", days(dataset.getCalendarList(), state -> !FINE.contains(state)))
         + JobText.detail("no data", days(dataset.getCalendarList(), "EMPTY"::equals))
         + JobText.detail("keys", keys(dataset))
+        + JobText.detail("problem", dataset.getProblem())
         + JobText.detail(
             "to repair",
             dataset.getProblem().isEmpty() ? "" : "signalbox repair " + dataset.getName())

@@ -3,7 +3,13 @@ package dev.signalbox.jobfile;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.job.Resources;
 import dev.signalbox.core.job.TaskOption;
+import dev.signalbox.core.queue.Capacity;
+import dev.signalbox.core.queue.QueueCommand;
+import dev.signalbox.core.retry.RetryPlanner;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.WorkerId;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -23,6 +29,28 @@ class ResourceKeysTest {
     assertThat(job.tasks().getFirst().get(TaskOption.RESOURCES).amounts())
         .isEqualTo(Map.of("cpus", 250L, "memory", 1_500_000_000L, "example.com/fpga", 2L));
     assertThat(read(JobWriter.definition(job, 0, List.of())).tasks()).isEqualTo(job.tasks());
+  }
+
+  @Test
+  void aQueuedRetryReservesNothingForTasksThatAreNotReady() {
+    JobDriver jobs = new JobDriver();
+    jobs.apply(
+        new QueueCommand.RegisterWorker(
+            new WorkerId("n1"),
+            100,
+            List.of(),
+            new Capacity(Resources.parse(Map.of("cpus", "2")))));
+    jobs.submit(
+        """
+        tasks:
+          small: {script: x, resources: {cpus: 1}}
+          large: {script: x, resources: {cpus: 2}, needs: small, priority: 2}
+        """);
+    jobs.exit("small", 1);
+    Run failed = jobs.run();
+    jobs.submit("{script: x, resources: {cpus: 1}}");
+    jobs.retry(failed, failed.submission().spec(), RetryPlanner.Selection.UNFINISHED, Map.of());
+    assertThat(jobs.running()).containsExactly("small");
   }
 
   @Test

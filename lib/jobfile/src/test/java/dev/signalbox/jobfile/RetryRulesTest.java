@@ -4,10 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.approval.AnswerApproval;
 import dev.signalbox.core.compat.LevelRules;
-import dev.signalbox.core.job.Resources;
 import dev.signalbox.core.level.FeatureLevel;
-import dev.signalbox.core.queue.Capacity;
-import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.core.retry.PlannedRetry;
 import dev.signalbox.core.retry.Repair;
 import dev.signalbox.core.retry.RetryPlanner.Selection;
@@ -21,7 +18,6 @@ import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.run.StateKey;
 import dev.signalbox.core.run.StopCause;
 import dev.signalbox.core.run.TaskState;
-import dev.signalbox.core.run.WorkerId;
 import dev.signalbox.core.submission.RunCommand;
 import dev.signalbox.core.taskstate.SetTaskState;
 import java.util.List;
@@ -58,27 +54,6 @@ class RetryRulesTest {
 
   private static Selection only(String... tasks) {
     return new Selection(List.of(tasks), false, List.of());
-  }
-
-  @Test
-  void aQueuedRetryReservesNothingForTasksThatAreNotReady() {
-    jobs.apply(
-        new QueueCommand.RegisterWorker(
-            new WorkerId("n1"),
-            100,
-            List.of(),
-            new Capacity(Resources.parse(Map.of("cpus", "2")))));
-    jobs.submit(
-        """
-        tasks:
-          small: {script: x, resources: {cpus: 1}}
-          large: {script: x, resources: {cpus: 2}, needs: small, priority: 2}
-        """);
-    jobs.exit("small", 1);
-    Run failed = jobs.run();
-    jobs.submit("{script: x, resources: {cpus: 1}}");
-    retry(failed, Selection.UNFINISHED);
-    assertThat(jobs.running()).containsExactly("small");
   }
 
   @Test

@@ -79,7 +79,7 @@ record DatasetWarnings(Caller caller, State state) {
                         jobs ->
                             unknown(name, jobs)
                                 + writer(after.apply(name))
-                                + similar(name, declared))
+                                + similar(name, after.apply(name), declared))
                     .stream());
   }
 
@@ -141,13 +141,17 @@ record DatasetWarnings(Caller caller, State state) {
   }
 
   /** Suggests a produced dataset whose name differs by a schema or a typo. */
-  private String similar(String dataset, DatasetGraph declared) {
+  private String similar(String dataset, List<DatasetEdge> uses, DatasetGraph declared) {
+    Set<String> users = uses.stream().map(DatasetEdge::job).collect(Collectors.toSet());
     List<String> produced =
         declared
             .datasetsAfter("")
             .filter(name -> FullName.namespace(name).equals(FullName.namespace(dataset)))
             .filter(name -> Roles.sees(caller, name))
-            .filter(name -> declared.ofDataset(name).stream().anyMatch(DatasetWarnings::produces))
+            .filter(
+                name ->
+                    declared.ofDataset(name).stream()
+                        .anyMatch(edge -> produces(edge) && !users.contains(edge.job())))
             .limit(ListQueries.PAGE_MAX)
             .toList();
     return produced.stream()

@@ -280,6 +280,20 @@ class DatasetCommandsTest {
   }
 
   @Test
+  void aDatasetWithoutWindowsNamesItsProblem() throws Exception {
+    namespace = "data-plain";
+    Files.writeString(
+        temp.resolve("sum.yaml"),
+        "after: {datasets: sales}\nschedule: {cron: 0 6 * * *, end: 2021-01-01}\ncommand: ['true']\nproduces: sale");
+    assertThat(cli("job apply sum.yaml")).contains("no known producer").doesNotContain("you mean");
+    Files.writeString(temp.resolve("sum.yaml"), "command: ['true']\nreads: sales\nproduces: sale");
+    cli("job apply sum.yaml");
+    cli("run sum");
+    cli("dataset update sales");
+    assertThat(cli("dataset get sale")).contains("problem OUTDATED");
+  }
+
+  @Test
   void aRunForOtherUpdatesRepairsNoFailure() throws Exception {
     namespace = "data-files";
     Files.writeString(
