@@ -140,7 +140,8 @@ with manual("rescheduled", default_args=CALLBACKS):
     third_time()
 
 with manual("sensor_times_out") as dag:
-    wait = task.sensor(lambda: False, task_id="wait", mode="reschedule", poke_interval=1, timeout=2)
+    times = {"poke_interval": 20, "timeout": 10}  # As in the DAG "rescheduled".
+    wait = task.sensor(lambda: False, task_id="wait", mode="reschedule", **times)
     wait.override(soft_fail=True)() >> bash(dag, "never", "")
 
 with manual("file_sensor") as dag:
