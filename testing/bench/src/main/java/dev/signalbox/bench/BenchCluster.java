@@ -41,10 +41,15 @@ final class BenchCluster implements AutoCloseable {
   }
 
   static BenchCluster startFrom(Build build, String... more) throws IOException {
+    return startOn(BenchServer.newDataDir(), build, more);
+  }
+
+  /** Starts the first server on this data directory, which {@link #close} deletes. */
+  static BenchCluster startOn(Path first, Build build, String... more) throws IOException {
     BenchCluster cluster = new BenchCluster(build, List.of(more));
     for (int i = 0; i < SERVERS; i++) {
       cluster.ports.add("127.0.0.1:" + freePorts(1).getFirst());
-      cluster.dataDirs.add(BenchServer.newDataDir());
+      cluster.dataDirs.add(i == 0 ? first : BenchServer.newDataDir());
       cluster.servers.add(cluster.spawn(i));
     }
     return cluster;

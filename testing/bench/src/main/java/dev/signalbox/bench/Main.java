@@ -3,6 +3,7 @@ package dev.signalbox.bench;
 import dev.signalbox.server.platform.logging.Logging;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -33,9 +34,16 @@ public final class Main {
       switch (arguments[i]) {
         case "--only" -> only = Set.copyOf(Arrays.asList(arguments[++i].split(",")));
         case "--json" -> json = Path.of(arguments[++i]);
+        case "--old-cluster" -> {
+          Logging.level("WARN");
+          new OldCluster(1, Integer.parseInt(arguments[i + 1]), Instant.now())
+              .write(Path.of(arguments[i + 2]));
+          System.exit(0);
+        }
         default -> {
           System.err.println(
-              "usage: dev bench [--only NAME,…] [--json FILE]; names: " + all().keySet());
+              "usage: dev bench [--only NAME,…] [--json FILE] | --old-cluster DAYS DIR; names: "
+                  + all().keySet());
           System.exit(2);
         }
       }
@@ -107,6 +115,7 @@ public final class Main {
     all.put("chain", Jobs::chain);
     all.put("datasets", DatasetLatency::all);
     all.put("dataset_keys", DatasetKeys::all);
+    all.put("age", ClusterAge::all);
     all.put("sql_small", SqlPrograms::small);
     all.put("sql_rows", LargeResults::all);
     all.put("copies", Copies::all);
