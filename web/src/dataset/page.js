@@ -104,6 +104,7 @@ export function DatasetPage({ name }) {
         <${Facts} items=${facts} />
       <//>
       ${state === 'STALE' && html`<${Notice}>This dataset has had no update within its maximum age of ${maxAgeOf(dataset)}.<//>`}
+      ${dataset.notes?.map((note) => html`<${Notice}>${note}<//>`)}
       <${Checks} observations=${observations} />
       ${calendar && !found.outdated && html`<${Calendar} key=${key} dataset=${dataset} datasetKey=${key} />`}
       ${(key || dataset.keyCount || dataset.keys) && html`<${Keys} dataset=${dataset} datasetKey=${key} />`}

@@ -85,6 +85,9 @@ public record DatasetText(Terminal terminal, ZoneId zone) {
         + JobText.detail(
             "to repair",
             dataset.getProblem().isEmpty() ? "" : "signalbox repair " + dataset.getName())
+        + JobText.detail(
+            "notes",
+            dataset.getNotesList().stream().map(Cells::printable).collect(Collectors.joining("\n")))
         + (dataset.getUpdatesCount() == 0 ? "" : "\n" + table.text(terminal));
   }
 

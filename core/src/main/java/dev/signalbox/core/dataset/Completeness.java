@@ -32,6 +32,9 @@ public final class Completeness {
     if (seen.stream().anyMatch(each -> each.covers(window))) {
       return true;
     }
+    if (!state.datasets().hasOffTimes() && !state.lineage().kindOf(dataset).catchesUp()) {
+      return false;
+    }
     Set<String> sources = state.lineage().upstreamOf(List.of(dataset), "");
     return seen.stream().anyMatch(each -> covers(state, dataset, each, window, sources));
   }
@@ -122,19 +125,21 @@ public final class Completeness {
         .anyMatch(name -> lineage.producersOf(name).isEmpty());
   }
 
-  /** The shares that make up each window for a reader of this key. Empty if there is only one. */
-  public static Stream<Share> shares(DatasetFacts state, String dataset, String key) {
-    return shares(state, dataset, key, null);
-  }
-
   /** The {@link #shares} that the window {@link #lacks}. */
   public static Stream<Share> missing(
       DatasetFacts state, String dataset, String key, DataWindow window) {
     return shares(state, dataset, key, window).filter(own -> lacks(state, dataset, own, window));
   }
 
-  /** With a window, leaves out the keys that cannot have data for it. */
-  private static Stream<Share> shares(
+  public static Stream<Share> shares(DatasetFacts state, String dataset, String key) {
+    return shares(state, dataset, key, null);
+  }
+
+  /**
+   * The shares that make up each window for a reader of this key. Empty if there is only one. With
+   * a window, it leaves out the keys that cannot have data for it.
+   */
+  public static Stream<Share> shares(
       DatasetFacts state, String dataset, String key, @Nullable DataWindow window) {
     List<RegisteredJob> writers = state.lineage().requiredWriters(dataset);
     if (writers.size() == 1 && (writers.getFirst().keys().isNone() || !key.isEmpty())) {

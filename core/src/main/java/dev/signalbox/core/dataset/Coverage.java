@@ -4,7 +4,6 @@ import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.schedule.DataWindow;
 import java.util.Comparator;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -70,7 +69,12 @@ public record Coverage(List<Series> series, long wholeMs) {
   }
 
   private Stream<Series> near(DataWindow window) {
-    return list().near(window.tick().fromMs(), window.tick().toMs());
+    return near(window.range(1));
+  }
+
+  /** The series that overlap these times, and a few neighbors. */
+  public Stream<Series> near(DataWindow.Range times) {
+    return list().near(times.from(), times.to());
   }
 
   /** The series that may end with the window, or later. */
@@ -97,7 +101,7 @@ public record Coverage(List<Series> series, long wholeMs) {
   public boolean covers(DataWindow window, List<OffTimes> schedules) {
     return (wholeMs > 0 && wholeMs >= window.completeMs())
         || coveredUntil(window, window.unitMs(), schedules) >= window.range(window.unitMs()).to()
-        || firstGapMs(window, schedules) >= window.tick().toMs();
+        || (window.unitMs() > 1 && firstGapMs(window, schedules) >= window.tick().toMs());
   }
 
   /** Whether any covered window ends with the given one, or later. */
@@ -211,22 +215,7 @@ public record Coverage(List<Series> series, long wholeMs) {
   }
 
   private long coveredUntil(DataWindow window, long unitMs, List<OffTimes> schedules) {
-    long until = window.range(unitMs).from();
-    long end = window.range(unitMs).to();
-    Iterator<Series> rest = list().near(window.tick().fromMs(), Long.MAX_VALUE).iterator();
-    while (until < end && rest.hasNext()) {
-      Series each = rest.next();
-      if (each.startMs() > until * unitMs + WindowIndex.DATE_SLACK_MS
-          && OffTimes.skip(schedules, until, unitMs) == until) {
-        break;
-      }
-      DataWindow.Range range = each.range(unitMs);
-      if ((unitMs == 1 || each.first().unitMs() == unitMs) && range.to() > until) {
-        until = range.from() > until ? OffTimes.skip(schedules, until, unitMs) : until;
-        until = range.from() <= until ? Math.max(until, range.to()) : until;
-      }
-    }
-    return OffTimes.skip(schedules, until, unitMs);
+    return OffTimes.skip(schedules, list().coveredUntil(window, unitMs, schedules), unitMs);
   }
 
   /** The shortest covered window that equals or includes the given one. */

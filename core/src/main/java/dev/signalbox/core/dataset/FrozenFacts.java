@@ -6,7 +6,9 @@ import dev.signalbox.core.schedule.Backfills;
 import dev.signalbox.core.schedule.Plan;
 import java.util.Optional;
 
-/** The facts between two log entries. They never change, so reading them needs no lock. */
+/**
+ * The facts between two log entries. They never change, so one reader can use them without a lock.
+ */
 public record FrozenFacts(
     JobRegistry jobs,
     DatasetRecords datasets,
@@ -14,6 +16,7 @@ public record FrozenFacts(
     Backfills backfills,
     long clockMs,
     RecordingRules recordingRules,
+    Lineage lineage,
     Runnable atCheckpoint)
     implements DatasetFacts {
   /** Takes constant time, and needs the state's lock. */
@@ -25,6 +28,7 @@ public record FrozenFacts(
         state.backfills(),
         state.clockMs(),
         state.recordingRules(),
+        new CachedLineage(state.lineage()),
         atCheckpoint);
   }
 

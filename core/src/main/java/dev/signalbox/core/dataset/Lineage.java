@@ -18,8 +18,24 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** The immutable graph of jobs and datasets, as declared by jobs and reported by their runs. */
-public record Lineage(JobRegistry jobs, DatasetGraph reported) {
+public sealed class Lineage permits CachedLineage {
   private static final int NAMES_MAX = 3;
+
+  private final JobRegistry jobs;
+  private final DatasetGraph reported;
+
+  Lineage(JobRegistry jobs, DatasetGraph reported) {
+    this.jobs = jobs;
+    this.reported = reported;
+  }
+
+  public JobRegistry jobs() {
+    return jobs;
+  }
+
+  public DatasetGraph reported() {
+    return reported;
+  }
 
   public Stream<DatasetEdge> ofJob(String job) {
     return Stream.concat(jobs.datasets().ofJob(job).stream(), reported.ofJob(job).stream());

@@ -119,7 +119,9 @@ public record OffTimes(
 
   /** The first time at or after {@code position} that any schedule covers, in {@code unitMs}. */
   static long skip(List<OffTimes> schedules, long position, long unitMs) {
-    return schedules.stream().mapToLong(each -> each.skip(position, unitMs)).min().orElse(position);
+    return schedules.isEmpty()
+        ? position
+        : schedules.stream().mapToLong(each -> each.skip(position, unitMs)).min().orElseThrow();
   }
 
   private long skip(long position, long comparedUnitMs) {

@@ -1,6 +1,7 @@
 package dev.signalbox.core.dataset;
 
 import dev.signalbox.core.dataset.Coverage.Series;
+import dev.signalbox.core.schedule.DataWindow;
 import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -70,6 +71,36 @@ final class SeriesList extends AbstractList<Series> {
         .filter(
             each ->
                 each.startMs() - marginMs(each) <= toMs && each.endMs() + marginMs(each) >= fromMs);
+  }
+
+  /** How far the series reach from the window's start without a gap, in the given unit. */
+  long coveredUntil(DataWindow window, long unitMs, List<OffTimes> schedules) {
+    DataWindow.Range wanted = window.range(unitMs);
+    long slackMs = unitMs == 1 ? 0 : WindowIndex.DATE_SLACK_MS;
+    long fromMs = window.tick().fromMs() - slackMs;
+    long until = wanted.from();
+    for (Chunk chunk : chunks) {
+      if (chunk.endMs() < fromMs) {
+        continue;
+      }
+      // Much shorter windows have another unit, so the first of them can only end the search.
+      for (Series each :
+          chunk.series().subList(0, 2 * chunk.longestMs() < unitMs ? 1 : chunk.series().size())) {
+        if (until >= wanted.to()
+            || (each.startMs() > until * unitMs + slackMs
+                && OffTimes.skip(schedules, until, unitMs) == until)) {
+          return until;
+        }
+        if (each.endMs() >= fromMs && (unitMs == 1 || each.first().unitMs() == unitMs)) {
+          DataWindow.Range range = each.range(unitMs);
+          if (range.to() > until) {
+            until = range.from() > until ? OffTimes.skip(schedules, until, unitMs) : until;
+            until = range.from() <= until ? Math.max(until, range.to()) : until;
+          }
+        }
+      }
+    }
+    return until;
   }
 
   long endBeforeMs(long timeMs) {

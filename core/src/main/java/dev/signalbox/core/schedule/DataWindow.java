@@ -286,7 +286,7 @@ public record DataWindow(Tick tick) {
     return later(count * range(unitMs()).length() * unitMs());
   }
 
-  private DataWindow later(long byMs) {
+  public DataWindow later(long byMs) {
     return new DataWindow(
         new Tick(
             tick.timeMs() + byMs,

@@ -1,6 +1,7 @@
 package dev.signalbox.jobfile;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
 import dev.signalbox.core.dataset.ChangeDatasets;
 import dev.signalbox.core.dataset.DatasetRequest;
@@ -22,6 +23,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -113,5 +115,54 @@ class RepairPlanTest {
     assertThat(new DatasetCalendar(driver.state, "bills").days("").values())
         .hasSize(4)
         .allMatch(day -> day.status() == PartStates.Status.COMPLETE);
+    assertThat(notes("bills", "")).isEmpty();
+    assertThat(notes("bills", "c21"))
+        .singleElement(STRING)
+        .startsWith(
+            "A repair cannot complete 3 days from 2026-02-20 to 2026-02-23, because no job will add the data to sales")
+        .contains("signalbox dataset update sales --window 2026-02-20T", "--key \"c21\"");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"c23, 22 c22;23 c23", "'', 22 c22;23 c20;23 c21;23 c22"})
+  void aRangeHasTheKeysWithDataInIt(String lastKey, String runs) {
+    for (int day = 20; day < 24; day++) {
+      var content = new Announcement("sales", new DataWindow(DatasetDriver.day(day)), Map.of());
+      String key = day == 23 ? lastKey : "c" + day;
+      driver.apply(new ChangeDatasets(new DatasetRequest.Announce(content, "test", "", key)));
+    }
+    job("bill", "on: {all: sales}, key: customer, produces: bills");
+    long fromMs = DatasetDriver.day(22).fromMs();
+    var scope = new RepairPlan.Scope(List.of("bill"), fromMs, Long.MAX_VALUE, "", Set.of());
+
+    assertThat(new RepairPlan(driver.state, scope, ScheduleTimes::past).runs().get("bill"))
+        .map(
+            item ->
+                Objects.requireNonNull(item.window()).start().substring(8, 10) + " " + item.key())
+        .containsExactly(runs.split(";"));
+  }
+
+  private List<String> notes(String dataset, String key) {
+    var calendar = new DatasetCalendar(driver.state, dataset);
+    return calendar.notes(key, calendar.days(key), _ -> true);
+  }
+
+  @Test
+  void eachMissingDayIsPlannedOrExplained() {
+    for (int day : List.of(20, 21, 23, 24)) {
+      Stream.of("clicks", "visits")
+          .filter(name -> day != 21 || name.equals("clicks"))
+          .forEach(name -> data.update(name, "2026-02-" + day, "2026-02-" + (day + 1)));
+    }
+    job("count", "on: {all: clicks}, produces: visits");
+
+    assertThat(new DatasetCalendar(driver.state, "visits").days("").values())
+        .filteredOn(day -> day.status() == PartStates.Status.MISSING)
+        .hasSize(2);
+    assertThat(planned("count")).singleElement(STRING).startsWith("2026-02-21");
+    assertThat(notes("visits", ""))
+        .singleElement(STRING)
+        .startsWith(
+            "A repair cannot complete 2026-02-22, because no job will add the data to clicks");
   }
 }

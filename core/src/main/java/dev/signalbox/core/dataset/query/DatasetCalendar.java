@@ -6,18 +6,23 @@ import dev.signalbox.core.dataset.Hold;
 import dev.signalbox.core.dataset.Part;
 import dev.signalbox.core.dataset.PartIndex;
 import dev.signalbox.core.dataset.Parts;
+import dev.signalbox.core.dataset.WindowIndex;
+import dev.signalbox.core.dataset.trigger.Gaps;
 import dev.signalbox.core.schedule.DataWindow;
 import dev.signalbox.core.schedule.Tick;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
-import java.util.Collection;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -30,9 +35,15 @@ public final class DatasetCalendar {
    * One day of a dataset.
    *
    * @param part its newest part; null if it has none, or that is from before feature level 6
-   * @param run the run that has failed, or else the part's writer; 0 if there is none
+   * @param failure the latest failed write, if the day is FAILED
    */
-  public record Day(DataWindow window, PartStates.Status status, @Nullable Part part, long run) {}
+  public record Day(
+      DataWindow window, PartStates.Status status, @Nullable Part part, @Nullable Hold failure) {
+    /** The run that has failed, or else the part's writer; 0 if there is none. */
+    public long run() {
+      return failure != null ? failure.run() : part != null ? part.run() : 0;
+    }
+  }
 
   /** A key of a dataset, with the state of its last days, oldest first. */
   public record Row(String key, List<PartStates.Status> days) {}
@@ -40,11 +51,22 @@ public final class DatasetCalendar {
   private final DatasetFacts state;
   private final PartStates states;
   private final String dataset;
+  private final SortedMap<LocalDate, DataWindow> windows;
 
   public DatasetCalendar(DatasetFacts state, String dataset) {
     this.state = state;
-    this.states = new PartStates(state);
     this.dataset = dataset;
+    this.windows = windows(state, dataset);
+    this.states =
+        new PartStates(
+            state,
+            windows.values().stream()
+                .reduce(DataWindow::through)
+                .map(
+                    all ->
+                        all.later(-WindowIndex.DATE_SLACK_MS)
+                            .through(all.later(WindowIndex.DATE_SLACK_MS)))
+                .orElse(null));
   }
 
   /**
@@ -53,18 +75,80 @@ public final class DatasetCalendar {
    */
   public SortedMap<LocalDate, Day> days(String key) {
     SortedMap<LocalDate, Day> days = new TreeMap<>();
-    windows(DAYS_MAX).forEach((date, window) -> days.put(date, day(key, window)));
+    windows.forEach((date, window) -> days.put(date, day(key, window)));
     return days;
   }
 
   private Day day(String key, DataWindow window) {
     PartStates.Status status = states.of(dataset, key, window);
-    Optional<Part> part = states.latest(dataset, key, window);
-    Optional<Long> run =
+    return new Day(
+        window,
+        status,
+        states.latest(dataset, key, window).orElse(null),
         status == PartStates.Status.FAILED
-            ? states.failedRun(dataset, key, window)
-            : part.map(Part::run);
-    return new Day(window, status, part.orElse(null), run.orElse(0L));
+            ? states.failure(dataset, key, window).orElse(null)
+            : null);
+  }
+
+  /**
+   * Explains the days that a plain repair leaves as they are, one sentence for each cause. It names
+   * only the jobs and datasets that are {@code visible}.
+   */
+  public List<String> notes(String key, SortedMap<LocalDate, Day> days, Predicate<String> visible) {
+    Map<String, List<LocalDate>> dates = new LinkedHashMap<>();
+    Map<String, String> advice = new LinkedHashMap<>();
+    days.forEach(
+        (date, day) ->
+            cause(key, day, visible)
+                .ifPresent(
+                    cause -> {
+                      dates.computeIfAbsent(cause.text(), _ -> new ArrayList<>()).add(date);
+                      advice.putIfAbsent(cause.text(), cause.advice());
+                    }));
+    List<String> notes = new ArrayList<>();
+    dates.forEach(
+        (cause, own) ->
+            notes.add(
+                "A repair cannot complete %s, because %s%s"
+                    .formatted(
+                        own.size() == 1
+                            ? own.getFirst()
+                            : own.size() + " days from " + own.getFirst() + " to " + own.getLast(),
+                        cause,
+                        advice.get(cause))));
+    return notes;
+  }
+
+  private record Cause(String text, String advice) {}
+
+  private Optional<Cause> cause(String key, Day day, Predicate<String> visible) {
+    state.checkpoint();
+    Hold failure = day.failure();
+    if (failure != null && failure.work() != 0) {
+      return Optional.of(
+          new Cause(
+              "a run has failed with its own parameters",
+              "; for what to do, run: signalbox repair --dry-run " + dataset));
+    }
+    if (day.status() != PartStates.Status.MISSING && day.status() != PartStates.Status.PARTIAL) {
+      return Optional.empty();
+    }
+    Gaps.Gap gap = new Gaps(state, key, day.window()).of(dataset);
+    boolean external = gap.outlook() == Gaps.Outlook.UNKNOWN;
+    if (!external && !gap.isBeforeHistory()) {
+      return Optional.empty();
+    }
+    if (!visible.test(gap.subject())) {
+      return Optional.of(new Cause("an input from another namespace lacks the data", ""));
+    }
+    return Optional.of(
+        external
+            ? new Cause(
+                "no job will add the data to " + gap.subject(),
+                "; if a day's data exists, record it, as in: " + gap.command())
+            : new Cause(
+                "the history of " + gap.subject() + " begins later",
+                "; to include the earlier time, run: " + gap.command()));
   }
 
   /**
@@ -76,9 +160,10 @@ public final class DatasetCalendar {
         state.datasets().holds().begunOn(dataset, "", null).filter(Hold::hasFailed).map(Hold::key);
     Stream<String> outdated =
         state.lineage().producersOf(dataset).stream().flatMap(index::outdatedRuns).map(Parts::key);
-    Collection<DataWindow> windows = windows(daysMax).values();
+    List<DataWindow> last =
+        windows.values().stream().skip(Math.max(0, windows.size() - daysMax)).toList();
     Stream<String> recent =
-        windows.stream().reduce(DataWindow::through).stream()
+        last.stream().reduce(DataWindow::through).stream()
             .flatMap(shown -> index.keys(dataset, shown));
     return Stream.of(failed, outdated, recent, index.keys(dataset))
         .flatMap(keys -> keys)
@@ -87,21 +172,31 @@ public final class DatasetCalendar {
         .limit(keysMax)
         .map(
             key ->
-                new Row(
-                    key, windows.stream().map(window -> states.of(dataset, key, window)).toList()))
+                new Row(key, last.stream().map(window -> states.of(dataset, key, window)).toList()))
         .toList();
   }
 
-  private SortedMap<LocalDate, DataWindow> windows(int daysMax) {
+  private static SortedMap<LocalDate, DataWindow> windows(DatasetFacts state, String dataset) {
     Coverage coverage = state.datasets().coverage(dataset);
+    // Only the writes at or beyond the ends of the coverage can extend the calendar.
+    Stream<DataWindow> outer =
+        coverage.series().isEmpty()
+            ? Stream.of(PartStates.ALL_TIME)
+            : Stream.of(
+                new DataWindow(
+                    new Tick(
+                        coverage.first().orElseThrow().tick().toMs(),
+                        PartStates.ALL_TIME.tick().fromMs(),
+                        0)),
+                coverage.last().orElseThrow().through(PartStates.ALL_TIME));
     List<DataWindow> ends =
         Stream.of(
-                coverage.series().stream()
-                    .flatMap(series -> Stream.of(series.first(), series.last())),
-                state
-                    .datasets()
-                    .holds()
-                    .begunOn(dataset, "", null)
+                coverage.first().stream(),
+                coverage.last().stream()
+                    .flatMap(last -> coverage.near(last.range(1)))
+                    .map(Coverage.Series::last),
+                outer
+                    .flatMap(range -> state.datasets().holds().begunOn(dataset, "", range))
                     .flatMap(hold -> Stream.ofNullable(hold.window())))
             .flatMap(each -> each)
             .sorted(Comparator.comparingLong(window -> window.tick().toMs()))
@@ -120,14 +215,17 @@ public final class DatasetCalendar {
     long endMs =
         Math.max(
             newest.toMs(),
-            states.expected(dataset, jobs).map(span -> span.tick().toMs()).orElse(0L));
+            new PartStates(state)
+                .expected(dataset, jobs)
+                .map(span -> span.tick().toMs())
+                .orElse(0L));
     int offset = newest.toOffset();
     // End the calendar before the date on which the newest window ends. That day has only just
     // begun, and must not be shown as missing data.
     LocalDate last = date(endMs, offset).minusDays(1);
     for (LocalDate day =
             last.isBefore(date(newest.fromMs(), offset)) ? date(newest.fromMs(), offset) : last;
-        days.size() < daysMax && !day.isBefore(date(firstMs, offset));
+        days.size() < DAYS_MAX && !day.isBefore(date(firstMs, offset));
         day = day.minusDays(1)) {
       days.put(day, DataWindow.ofDay(day, offset));
     }

@@ -3,6 +3,7 @@ package dev.signalbox.core.dataset.query;
 import dev.signalbox.core.dataset.Completeness;
 import dev.signalbox.core.dataset.Coverage;
 import dev.signalbox.core.dataset.DatasetFacts;
+import dev.signalbox.core.dataset.Inbox;
 import dev.signalbox.core.dataset.PartIndex;
 import dev.signalbox.core.dataset.Parts;
 import dev.signalbox.core.dataset.TriggerWindows;
@@ -38,6 +39,9 @@ final class GapSearch {
   /** How far a window can reach before or after its scheduled time. */
   private final long reachMs;
 
+  /** The times that the due windows can touch. */
+  private final Range searched;
+
   /** {@code due} limits the windows' scheduled times. */
   GapSearch(
       DatasetFacts state,
@@ -57,6 +61,7 @@ final class GapSearch {
                 tick -> Math.abs(tick.timeMs() - tick.toMs()) + 2 * (tick.toMs() - tick.fromMs()))
             .max()
             .orElse(0);
+    this.searched = new Range(due.fromMs() - reachMs, Range.ALL.to());
   }
 
   /** Where the history of each key begins. That of the empty key includes all others. */
@@ -103,10 +108,34 @@ final class GapSearch {
             .map(series -> series.first().tick());
   }
 
+  /** The input's keys that may need a run. Keys that left before the searched time need none. */
+  Stream<String> keys(String input) {
+    PartIndex index = state.datasets().parts();
+    // No key has a line break, so this one sees only the data that counts for all keys.
+    boolean allCount =
+        !job.schedule().isNone()
+            || state.datasets().coverage(input).wholeMs() > 0
+            || !withInputs("\n")
+                .within(TimeSet.of(searched.from(), searched.to()))
+                .ranges()
+                .isEmpty();
+    return allCount
+        ? index.keys(input)
+        : Stream.concat(
+            index.keys(
+                input,
+                new DataWindow(new Tick(PartStates.ALL_TIME.tick().toMs(), searched.from(), 0))),
+            state.datasets().waitingInboxes(job.name(), "").map(Inbox::key));
+  }
+
   /** The key's windows in the gaps from {@code firstMs} on. A window can come more than once. */
   Stream<DataWindow> windows(String key, long firstMs) {
     TimeSet wanted =
-        job.schedule().isNone() ? withInputs(key) : TimeSet.ALL.minus(TimeSet.before(firstMs));
+        job.schedule().isNone() ? withInputs(key) : TimeSet.of(firstMs, Range.ALL.to());
+    wanted = wanted.within(TimeSet.of(searched.from(), searched.to()));
+    if (wanted.ranges().isEmpty()) {
+      return Stream.empty();
+    }
     return wanted.minus(done(key)).ranges().stream()
         .flatMap(
             gap ->
@@ -166,19 +195,16 @@ final class GapSearch {
       written = written.within(covered(dataset, own));
     }
     return tracked
-        ? written.plus(TimeSet.of(state.datasets().parts().runs(job.name(), key).coverage()))
+        ? written.plus(
+            TimeSet.of(state.datasets().parts().runs(job.name(), key).coverage(), searched))
         : written;
   }
 
   private TimeSet covered(String dataset, Coverage coverage) {
     long caughtUpMs =
-        coverage
-            .last()
-            .filter(_ -> state.lineage().kindOf(dataset).catchesUp())
-            .map(last -> last.tick().toMs())
-            .orElse(0L);
-    return TimeSet.of(coverage)
-        .plus(TimeSet.before(Math.max(caughtUpMs, coverage.wholeMs() - reachMs)));
+        state.lineage().kindOf(dataset).catchesUp() ? coverage.endBeforeMs(Long.MAX_VALUE) : 0;
+    long untilMs = Math.max(caughtUpMs, coverage.wholeMs() - reachMs);
+    return TimeSet.of(coverage, searched).plus(TimeSet.of(searched.from(), untilMs));
   }
 
   /** The times for which the trigger's datasets have, or will have, the key's data. */
@@ -215,6 +241,6 @@ final class GapSearch {
                 .of(dataset, key)
                 .flatMap(item -> Stream.ofNullable(item.window()))
                 .map(window -> window.range(1)));
-    return seen.stream().map(TimeSet::of).reduce(planned, TimeSet::plus);
+    return seen.stream().map(each -> TimeSet.of(each, searched)).reduce(planned, TimeSet::plus);
   }
 }

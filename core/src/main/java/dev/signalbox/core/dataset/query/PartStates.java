@@ -48,7 +48,7 @@ public final class PartStates extends JobWindows {
   /** A time in which a writer's share may have a gap, with the unit of its windows. */
   private record Debt(Completeness.Share share, DataWindow time, long unitMs) {}
 
-  private static final DataWindow ALL_TIME = new DataWindow(new Tick(1L << 50, -(1L << 50), 0));
+  static final DataWindow ALL_TIME = new DataWindow(new Tick(1L << 50, -(1L << 50), 0));
 
   private static final WindowIndex<Debt> NO_DEBTS =
       WindowIndex.empty(
@@ -59,8 +59,18 @@ public final class PartStates extends JobWindows {
   private final Map<Subject, Boolean> outdated = new LinkedHashMap<>();
   private final Map<Subject, WindowIndex<Debt>> debts = new LinkedHashMap<>();
 
+  private final @Nullable DataWindow horizon;
+
   public PartStates(DatasetFacts state) {
+    this(state, null);
+  }
+
+  /**
+   * For questions about windows within the horizon, for which the keys of other times are skipped.
+   */
+  PartStates(DatasetFacts state, @Nullable DataWindow horizon) {
     super(state);
+    this.horizon = horizon;
   }
 
   /** The empty key stands for all keys. */
@@ -125,9 +135,11 @@ public final class PartStates extends JobWindows {
         && of(dataset, "", window) == Status.COMPLETE;
   }
 
-  /** The latest run that has failed to write the window. */
-  Optional<Long> failedRun(String dataset, String key, DataWindow window) {
-    return holdsOn(dataset, key, window).filter(Hold::hasFailed).map(Hold::run).max(Long::compare);
+  /** The latest failed write of the window. */
+  Optional<Hold> failure(String dataset, String key, DataWindow window) {
+    return holdsOn(dataset, key, window)
+        .filter(Hold::hasFailed)
+        .max(Comparator.comparingLong(Hold::run));
   }
 
   private boolean lacksShare(String dataset, String key, DataWindow window) {
@@ -152,7 +164,7 @@ public final class PartStates extends JobWindows {
     WindowIndex<Debt> found = NO_DEBTS;
     Optional<DataWindow> span = state.datasets().coverage(dataset).span();
     Map<String, List<String>> sources = new TreeMap<>();
-    for (Completeness.Share share : Completeness.shares(state, dataset, key).toList()) {
+    for (Completeness.Share share : Completeness.shares(state, dataset, key, horizon).toList()) {
       state.checkpoint();
       List<String> inputs =
           share.key().isEmpty()

@@ -338,7 +338,7 @@ public final class RepairPlan {
         return;
       }
       var search = new GapSearch(state, job, changes, times, due);
-      for (String key : keys()) {
+      for (String key : keys(search)) {
         state.checkpoint();
         // A key of a schedule begins with its own first window, and one of a triggered job
         // wherever its inputs have it.
@@ -399,13 +399,13 @@ public final class RepairPlan {
       }
     }
 
-    private Set<String> keys() {
+    private Set<String> keys(GapSearch search) {
       if (job.keys().isNone() || !job.keys().values().isEmpty()) {
         return new TreeSet<>(job.keys().isNone() ? List.of("") : job.keys().values());
       }
       Set<String> keys = new TreeSet<>();
       for (String input : lineage.inputsOf(job.name())) {
-        index.keys(input).forEach(keys::add);
+        search.keys(input).forEach(keys::add);
         keys.addAll(changes.keys(input));
       }
       keys.remove("");

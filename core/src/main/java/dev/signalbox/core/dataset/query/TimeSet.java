@@ -25,34 +25,47 @@ record TimeSet(List<Range> ranges) {
     return new TimeSet(merged);
   }
 
-  static TimeSet of(Coverage coverage) {
-    return of(coverage.series().stream().map(series -> series.range(1)));
+  /** It is exact within the range, and may lack times outside it. */
+  static TimeSet of(Coverage coverage, Range range) {
+    return of(coverage.near(range).map(series -> series.range(1)));
   }
 
-  static TimeSet before(long timeMs) {
-    return of(Stream.of(new Range(Range.ALL.from(), timeMs)));
+  static TimeSet of(long fromMs, long toMs) {
+    return fromMs < toMs ? new TimeSet(List.of(new Range(fromMs, toMs))) : NONE;
   }
 
   TimeSet plus(TimeSet other) {
-    return of(Stream.concat(ranges.stream(), other.ranges.stream()));
+    return ranges.isEmpty()
+        ? other
+        : other.ranges.isEmpty() ? this : of(Stream.concat(ranges.stream(), other.ranges.stream()));
   }
 
   TimeSet minus(TimeSet other) {
-    return complement().plus(other).complement();
-  }
-
-  TimeSet within(TimeSet other) {
-    return minus(other.complement());
-  }
-
-  private TimeSet complement() {
     List<Range> gaps = new ArrayList<>();
     long fromMs = Range.ALL.from();
-    for (Range each : ranges) {
+    for (Range each : other.ranges) {
       gaps.add(new Range(fromMs, each.from()));
       fromMs = each.to();
     }
     gaps.add(new Range(fromMs, Range.ALL.to()));
-    return of(gaps.stream());
+    return within(new TimeSet(gaps));
+  }
+
+  TimeSet within(TimeSet other) {
+    List<Range> common = new ArrayList<>();
+    for (int own = 0, its = 0; own < ranges.size() && its < other.ranges.size(); ) {
+      Range left = ranges.get(own);
+      Range right = other.ranges.get(its);
+      var both = new Range(Math.max(left.from(), right.from()), Math.min(left.to(), right.to()));
+      if (both.from() < both.to()) {
+        common.add(both);
+      }
+      if (left.to() < right.to()) {
+        own++;
+      } else {
+        its++;
+      }
+    }
+    return new TimeSet(common);
   }
 }

@@ -34,6 +34,11 @@ public record Gaps(DatasetFacts state, String key, DataWindow window) {
     static final Gap NONE = new Gap(Outlook.EXPECTED, "", "");
     static final Comparator<Gap> ORDER = Comparator.comparing(Gap::outlook);
 
+    /** Whether only a repair with an earlier start fills the gap. */
+    public boolean isBeforeHistory() {
+      return command.startsWith("signalbox repair " + subject + " --from ");
+    }
+
     static Gap ofPaused(String job) {
       return new Gap(Outlook.NEVER, job, "signalbox job resume " + job);
     }

@@ -31,7 +31,9 @@ record DatasetDetails(Caller caller, DatasetFacts facts) {
     declaredDescription(name).ifPresent(info::setDescription);
     info.setKeyCount((int) facts.datasets().parts().keys(name).count());
     var calendar = new DatasetCalendar(facts, name);
-    calendar.days(key).forEach((date, day) -> info.addCalendar(message(date, day)));
+    var days = calendar.days(key);
+    days.forEach((date, day) -> info.addCalendar(message(date, day)));
+    info.addAllNotes(calendar.notes(key, days, each -> Roles.sees(caller, each)));
     if (key.isEmpty()) {
       for (var row : calendar.rows(KEYS_MAX, KEY_DAYS)) {
         info.addKeysBuilder()
