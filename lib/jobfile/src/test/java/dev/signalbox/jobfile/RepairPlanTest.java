@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
 import dev.signalbox.core.dataset.ChangeDatasets;
+import dev.signalbox.core.dataset.Coverage;
 import dev.signalbox.core.dataset.DatasetRequest;
+import dev.signalbox.core.dataset.Hold;
 import dev.signalbox.core.dataset.query.DatasetCalendar;
 import dev.signalbox.core.dataset.query.PartStates;
 import dev.signalbox.core.dataset.query.RepairPlan;
@@ -61,12 +63,15 @@ class RepairPlanTest {
     assertThat(data.drainUntil("01T20")).filteredOn(run -> run.startsWith("join")).hasSize(runs);
   }
 
-  private List<String> planned(String job) {
+  private RepairPlan plan(String job) {
     var scope = new RepairPlan.Scope(List.of(job), 0, Long.MAX_VALUE, "", Set.of());
-    return new RepairPlan(driver.state, scope, ScheduleTimes::past)
-        .runs().getOrDefault(job, List.of()).stream()
-            .map(item -> Objects.requireNonNull(item.window()).start())
-            .toList();
+    return new RepairPlan(driver.state, scope, ScheduleTimes::past);
+  }
+
+  private List<String> planned(String job) {
+    return plan(job).runs().getOrDefault(job, List.of()).stream()
+        .map(item -> Objects.requireNonNull(item.window()).start())
+        .toList();
   }
 
   @ParameterizedTest
@@ -99,6 +104,31 @@ class RepairPlanTest {
 
     assertThat(planned("hourly").stream().map(start -> OffsetDateTime.parse(start).toInstant()))
         .containsExactlyElementsOf(hours.stream().skip(3_000).sorted().toList());
+  }
+
+  /** Release 0.6 kept 1,000 series, and a failure can be older than the first of them. */
+  @Test
+  void forgottenWindowsAreNotRepeated() {
+    driver.restores = false;
+    Instant end = Instant.parse("2026-03-01T10:00:00Z");
+    for (int n = 0; n < Coverage.SERIES_MAX; n++) {
+      Instant hour = end.minusSeconds(3_600L * (2 * n + 1));
+      data.update("out", hour.toString(), hour.plusSeconds(3_600).toString());
+    }
+    job("hourly", "schedule: '0 * * * *', produces: out");
+    DataWindow failed = DataWindow.parse("2025-06-01T00:00Z", "2025-06-01T01:00Z").orElseThrow();
+    driver
+        .state
+        .datasets()
+        .change(
+            new Hold(
+                "out", failed, 7, "hourly", Hold.Phase.FAILED, true, 0, Coverage.NONE, "", 0, 1),
+            false);
+
+    assertThat(planned("hourly")).hasSize(Coverage.SERIES_MAX).startsWith(failed.start());
+    assertThat(plan("hourly").notes().get("hourly"))
+        .singleElement(STRING)
+        .contains("known only from 2025-12-08T03:00", "repeats only failed runs");
   }
 
   @Test

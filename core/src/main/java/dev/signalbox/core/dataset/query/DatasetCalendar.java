@@ -52,6 +52,7 @@ public final class DatasetCalendar {
   private final PartStates states;
   private final String dataset;
   private final SortedMap<LocalDate, DataWindow> windows;
+  private final Map<String, JobHistory> histories = new LinkedHashMap<>();
 
   public DatasetCalendar(DatasetFacts state, String dataset) {
     this.state = state;
@@ -119,6 +120,18 @@ public final class DatasetCalendar {
     return notes;
   }
 
+  private boolean isBeforeHistory(Gaps.Gap gap, String key, DataWindow day) {
+    return gap.isBeforeHistory()
+        && state.lineage().producersOf(gap.subject()).stream()
+            .flatMap(name -> state.jobs().get(name).stream())
+            .allMatch(
+                job ->
+                    day.tick().fromMs()
+                        < histories
+                            .computeIfAbsent(job.name(), _ -> new JobHistory(state, job))
+                            .startMs(job.keys().isNone() ? "" : key));
+  }
+
   private record Cause(String text, String advice) {}
 
   private Optional<Cause> cause(String key, Day day, Predicate<String> visible) {
@@ -135,7 +148,7 @@ public final class DatasetCalendar {
     }
     Gaps.Gap gap = new Gaps(state, key, day.window()).of(dataset);
     boolean external = gap.outlook() == Gaps.Outlook.UNKNOWN;
-    if (!external && !gap.isBeforeHistory()) {
+    if (!external && !isBeforeHistory(gap, key, day.window())) {
       return Optional.empty();
     }
     if (!visible.test(gap.subject())) {

@@ -17,11 +17,7 @@ import dev.signalbox.core.schedule.DataWindow;
 import dev.signalbox.core.schedule.DataWindow.Range;
 import dev.signalbox.core.schedule.Tick;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
 /**
@@ -62,38 +58,6 @@ final class GapSearch {
             .max()
             .orElse(0);
     this.searched = new Range(due.fromMs() - reachMs, Range.ALL.to());
-  }
-
-  /** Where the history of each key begins. That of the empty key includes all others. */
-  static Map<String, Long> starts(DatasetFacts state, RegisteredJob job) {
-    PartIndex index = state.datasets().parts();
-    Map<String, Long> starts = new TreeMap<>();
-    BiConsumer<String, Optional<DataWindow>> add =
-        (key, window) ->
-            window.ifPresent(
-                first -> {
-                  starts.merge("", first.tick().fromMs(), Math::min);
-                  starts.merge(key, first.tick().fromMs(), Math::min);
-                });
-    for (String dataset : state.lineage().declaredOutputsOf(job.name())) {
-      if (state.lineage().requiredWriters(dataset).size() < 2) {
-        add.accept("", state.datasets().coverage(dataset).first());
-      }
-      index
-          .shares(dataset)
-          .filter(each -> each.job().equals(job.name()))
-          .forEach(each -> add.accept(each.key(), each.coverage().first()));
-    }
-    index.runs(job.name()).forEach(each -> add.accept(each.key(), each.coverage().first()));
-    state
-        .datasets()
-        .holds()
-        .failuresOf(job.name())
-        .forEach(hold -> add.accept(hold.key(), Optional.ofNullable(hold.window())));
-    if (job.schedule().isNone()) {
-      starts.merge("", job.versions().getFirst().timeMs(), Math::min);
-    }
-    return starts;
   }
 
   private Stream<Tick> samples() {

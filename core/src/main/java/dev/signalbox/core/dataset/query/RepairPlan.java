@@ -332,21 +332,24 @@ public final class RepairPlan {
     void addMissing(boolean chosen) {
       boolean hasWindows =
           job.schedule().isNone() ? TriggerWindows.applyTo(job.schedule()) : chosen;
-      Map<String, Long> starts = hasWindows ? GapSearch.starts(state, job) : Map.of();
-      BackfillRange due = due(starts.getOrDefault("", Long.MAX_VALUE));
-      if (!hasWindows || due.fromMs() > due.toMs()) {
+      if (!hasWindows) {
+        return;
+      }
+      var history = new JobHistory(state, job);
+      BackfillRange due = due(history.startMs());
+      if (due.fromMs() > due.toMs()) {
         return;
       }
       var search = new GapSearch(state, job, changes, times, due);
       for (String key : keys(search)) {
         state.checkpoint();
-        // A key of a schedule begins with its own first window, and one of a triggered job
-        // wherever its inputs have it.
-        long firstMs =
-            (scope.fromMs() > 0 && chosen)
-                ? scope.fromMs()
-                : starts.getOrDefault(job.schedule().isNone() ? "" : key, Long.MAX_VALUE);
+        boolean given = scope.fromMs() > 0 && chosen;
+        long firstMs = given ? scope.fromMs() : history.startMs(key);
         if (inScope(key, null) && (job.schedule().isNone() || firstMs < Long.MAX_VALUE)) {
+          history
+              .forgottenBefore(key)
+              .filter(first -> chosen && scope.fromMs() < first.tick().fromMs())
+              .ifPresent(first -> noteForgotten(first, given));
           search
               .windows(key, firstMs)
               .takeWhile(_ -> unrun <= UNRUN_MAX)
@@ -359,6 +362,17 @@ public final class RepairPlan {
             "has more than %d windows without a run, so not all were checked; choose a range with --from and --to"
                 .formatted(UNRUN_MAX));
       }
+    }
+
+    private void noteForgotten(DataWindow first, boolean included) {
+      note(
+          job,
+          "has so many gaps that its written windows are known only from %s on; %s"
+              .formatted(
+                  first.start(),
+                  included
+                      ? "this repair runs all earlier windows of the range, written or not"
+                      : "before that, this repair repeats only failed runs"));
     }
 
     private void examine(String key, DataWindow window, boolean expected) {
