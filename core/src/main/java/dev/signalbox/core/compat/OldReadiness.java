@@ -36,6 +36,11 @@ final class OldReadiness {
 
   static class Level6 extends ReadinessRules {
     @Override
+    public boolean advisesOnExpiry() {
+      return false;
+    }
+
+    @Override
     public int seriesMax() {
       return Coverage.SERIES_MAX;
     }

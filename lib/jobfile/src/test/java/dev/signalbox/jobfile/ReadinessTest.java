@@ -111,7 +111,8 @@ class ReadinessTest {
     String wait =
         "dataset b for 2026-02-01T00:00:00Z to 2026-02-02T00:00:00Z, which r4 of load has failed to complete";
     String reason = "waits for " + wait + "; retry that run, or run: signalbox job release c";
-    assertThat(data.reasons("c")).containsExactly(reason);
+    assertThat(data.reasons("c"))
+        .containsExactly(reason + "; if that run has expired, run: signalbox repair load");
     assertThat(data.alerts(AlertEvent.BLOCKED)).hasSize(2).contains("c: " + reason);
     release("c", false);
     assertThat(warnings()).containsExactly("started without waiting for " + wait);

@@ -121,7 +121,7 @@ public final class TriggerReasons {
         ? blocker.describe(state.lineage(), visible)
             + "; retry that run, or run: signalbox repair "
             + job.name()
-        : blocker.advise(job.name(), state.lineage(), visible);
+        : blocker.explain(job.name(), state, visible);
   }
 
   private String obstacle(Match match) {

@@ -73,6 +73,14 @@ public record Blocker(
             : "");
   }
 
+  /** Like {@link #advise}, for a user who asks later, when a failed run may have expired. */
+  public String explain(String consumer, TriggerView state, Predicate<String> visible) {
+    return advise(consumer, state.lineage(), visible)
+        + ((kind == Kind.FAILED && visible.test(job) && state.readinessRules().advisesOnExpiry())
+            ? "; if that run has expired, run: signalbox repair " + job
+            : "");
+  }
+
   String command(String consumer, Predicate<String> visible) {
     return visible.test(gap.subject())
         ? gap.command()

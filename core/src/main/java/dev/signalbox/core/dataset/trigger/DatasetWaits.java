@@ -178,7 +178,7 @@ public final class DatasetWaits {
             blocker ->
                 "waits for "
                     + (run.submission().origin().version() > 0
-                        ? blocker.advise(run.spec().name(), state.lineage(), visible)
+                        ? blocker.explain(run.spec().name(), state, visible)
                         : blocker.describe(state.lineage(), visible)));
   }
 

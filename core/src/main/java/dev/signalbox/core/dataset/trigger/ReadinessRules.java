@@ -21,6 +21,11 @@ import org.jspecify.annotations.Nullable;
 
 /** The rules for waiting on datasets. Subclasses override them for older feature levels. */
 public class ReadinessRules extends RecordingRules {
+  /** Whether the advice for a wait, which alerts store, mentions an expired run. */
+  public boolean advisesOnExpiry() {
+    return true;
+  }
+
   /** Describes the input that the job's next scheduled run waits for. */
   public Optional<String> waitOf(
       TriggerView state, Plan plan, Predicate<String> visible, boolean advice) {

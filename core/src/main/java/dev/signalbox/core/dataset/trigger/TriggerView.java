@@ -80,7 +80,7 @@ public interface TriggerView extends DatasetView {
         .map(
             each ->
                 advice
-                    ? each.advise(job.name(), lineage(), visible)
+                    ? each.explain(job.name(), this, visible)
                     : each.describe(lineage(), visible));
   }
 
