@@ -47,8 +47,21 @@ public class PlacementRules {
   /** Whether the task uses nothing of its machine, like an approval or a timer. */
   final boolean isPassive(TaskSpec task) {
     return hasPassiveWaits()
-        && task.action().onlyWaits()
-        && !(task.action() instanceof Action.Probe);
+        && switch (task.action()) {
+          case Action.Approval _,
+              Action.Until _,
+              Action.Delay _,
+              Action.DatasetWait _,
+              Action.AwaitedJob _ ->
+              true;
+          case Action.Program _,
+              Action.Probe _,
+              Action.NestedJob _,
+              Action.DetachedJob _,
+              Action.Loop _,
+              Action.Fake _ ->
+              false;
+        };
   }
 
   /** Whether approvals and timers are {@link Requirements#passive}. */

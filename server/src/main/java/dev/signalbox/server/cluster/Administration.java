@@ -54,6 +54,11 @@ record Administration(Cluster cluster, Replica replica, OtherServers others, Con
     }
   }
 
+  @Override
+  public boolean isStalled() {
+    return cluster.stall().isStalled();
+  }
+
   ClusterInfo describeAsLeader() throws IOException {
     if (!replica.leads()) {
       throw new IOException("this server is not the leader");

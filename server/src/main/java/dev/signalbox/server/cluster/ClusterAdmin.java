@@ -10,6 +10,9 @@ import java.time.Duration;
 public interface ClusterAdmin {
   ClusterInfo describe();
 
+  /** Whether this server cannot apply the log. Never waits. */
+  boolean isStalled();
+
   /** Removes a permanently lost server. */
   void remove(String id);
 

@@ -72,7 +72,7 @@ public final class HandOver {
     if (!stall.isStalled() || group.leader().filter(each -> each.id().equals(self)).isEmpty()) {
       return;
     }
-    long index = stall.blockedIndex();
+
     List<String> drained = replica.policy().drained();
     List<Member> voters =
         others.all().stream()
@@ -80,7 +80,9 @@ public final class HandOver {
             .sorted(Comparator.comparing(each -> drained.contains(each.id())))
             .toList();
     others
-        .ask(voters, voter -> Optional.of(voter).filter(_ -> healthyIndex(voter) >= index))
+        .ask(
+            voters,
+            voter -> Optional.of(voter).filter(_ -> stall.shouldYieldTo(healthyIndex(voter))))
         .result()
         .ifPresent(
             next -> {

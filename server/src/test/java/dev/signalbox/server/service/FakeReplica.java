@@ -71,6 +71,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -95,6 +96,10 @@ public final class FakeReplica
   public volatile boolean stale;
   public volatile CompletableFuture<?> round = CompletableFuture.completedFuture(null);
   public volatile long appliedIndex = Long.MAX_VALUE;
+
+  /** Runs each view that holds the lock. */
+  public volatile Consumer<Runnable> aroundViews = Runnable::run;
+
   private long clockMs = 1_000;
 
   public FakeReplica() {
@@ -274,7 +279,9 @@ public final class FakeReplica
 
   @Override
   public synchronized <T> T read(Function<State, T> view) {
-    return view.apply(jobs);
+    List<T> result = new ArrayList<>(1);
+    aroundViews.accept(() -> result.add(view.apply(jobs)));
+    return result.getFirst();
   }
 
   @Override
@@ -392,6 +399,11 @@ public final class FakeReplica
       return ClusterInfo.newBuilder()
           .addMembers(ClusterInfo.Member.newBuilder().setId("n1").setLeads(true).setBehind(0))
           .build();
+    }
+
+    @Override
+    public boolean isStalled() {
+      return false;
     }
 
     @Override

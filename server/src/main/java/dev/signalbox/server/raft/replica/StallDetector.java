@@ -82,8 +82,9 @@ public final class StallDetector {
     return failedChecks == 0 ? applied.getAsLong() : 0;
   }
 
-  /** The index that another server must have applied to be past the cause of this stall. */
-  public long blockedIndex() {
-    return Math.clamp(group.position().commitIndex(), 1, lastApplied + 1);
+  /** Whether this server is stalled, and one with this {@link #healthyIndex} is past the cause. */
+  public boolean shouldYieldTo(long healthyIndex) {
+    return isStalled()
+        && healthyIndex >= Math.clamp(group.position().commitIndex(), 1, lastApplied + 1);
   }
 }

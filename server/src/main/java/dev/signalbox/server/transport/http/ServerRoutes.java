@@ -58,10 +58,11 @@ record ServerRoutes(
     text(exchange, ready ? 200 : 503, ready ? "ready\n" : "not ready\n");
   }
 
-  /** A server is ready if the cluster has a leader, because any server can then handle any call. */
+  /** Checks for a stall first, because describing the cluster takes the state's lock. */
   static boolean isReady(ClusterService cluster) {
-    return cluster.describe(Caller.NOBODY).getMembersList().stream()
-        .anyMatch(ClusterInfo.Member::getLeads);
+    return !cluster.admin().isStalled()
+        && cluster.describe(Caller.NOBODY).getMembersList().stream()
+            .anyMatch(ClusterInfo.Member::getLeads);
   }
 
   private void sendMetrics(Exchange exchange, CallContext call, Message request) {

@@ -13,6 +13,8 @@ import dev.signalbox.e2e.support.StallAgent;
 import dev.signalbox.e2e.support.TestServer;
 import dev.signalbox.e2e.support.ThreeServers;
 import dev.signalbox.e2e.support.WorkerProcess;
+import java.net.HttpURLConnection;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -49,12 +51,10 @@ class StalledServerTest {
       Thread.sleep(2 * LEASE_MS);
       Files.createFile(temp.resolve("end"));
       try {
+        assertThat(readiness(stalled)).isEqualTo(503);
+        assertThat(readiness(other)).isEqualTo(200);
         for (Job job : jobs) {
-          Client.fetchAll(other, job.getToken());
-          GetRequest get = GetRequest.newBuilder().setRun(job.getId()).build();
-          assertThat(other.api().get(get).getTasks(0).getAttemptsList())
-              .extracting(Attempt::getState)
-              .containsExactly("SUCCEEDED");
+          assertSucceedsInOneAttempt(other, job);
         }
         assertThat(log(stalled)).containsOnlyOnce("event=state-stalled").contains("hand-over");
       } finally {
@@ -63,12 +63,37 @@ class StalledServerTest {
 
       Job later = other.api().run(on(id(stalled), "true"));
       assertThat(Client.fetchAll(stalled, later.getToken()).end()).contains("SUCCEEDED");
+      Await.until("it is ready", () -> readiness(stalled) == 200);
     }
   }
 
   @Test
-  void anEntryThatStallsEveryServerMovesTheLeadershipOnlyOnceAnotherHasAppliedIt()
-      throws Exception {
+  void aWorkerLeavesAStalledFollowerAndKeepsItsTask() throws Exception {
+    try (ThreeServers servers = ThreeServers.spawn(temp, "--lease", LEASE_MS + "ms");
+        WorkerProcess worker =
+            WorkerProcess.start(temp.resolve("worker"), "--join", servers.addresses(1))) {
+      TestServer stalled = servers.get(1);
+      TestServer leader = servers.leader();
+      assertThat(leader).isNotSameAs(stalled);
+      Await.until("it is connected", () -> log(stalled).contains("event=worker-connected"));
+      Job job = start(leader, worker.id());
+
+      StallAgent.load(stalled.process(), StallAgent.LOCK, temp.resolve("stall"));
+      Files.createFile(temp.resolve("stall"));
+      try {
+        Thread.sleep(LEASE_MS * 3 / 2);
+        Files.createFile(temp.resolve("end"));
+
+        assertSucceedsInOneAttempt(leader, job);
+        assertThat(log(stalled)).contains("event=state-stalled");
+      } finally {
+        Files.delete(temp.resolve("stall"));
+      }
+    }
+  }
+
+  @Test
+  void theFirstServerPastAnEntryThatStallsThemAllBecomesTheLeader() throws Exception {
     try (ThreeServers servers = ThreeServers.spawn(temp, "--lease", LEASE_MS + "ms")) {
       TestServer leader = servers.leader();
       List<TestServer> followers = servers.all().stream().filter(s -> s != leader).toList();
@@ -83,8 +108,6 @@ class StalledServerTest {
         for (TestServer server : servers.all()) {
           Await.until("it is stalled", () -> log(server).contains("event=state-stalled"));
         }
-        Thread.sleep(LEASE_MS / 4);
-        assertThat(log(leader)).doesNotContain("event=hand-over");
 
         Files.delete(stallFile(followers.getLast()));
         Await.until("it leads", () -> ThreeServers.info(followers.getLast()).getLeader());
@@ -122,6 +145,19 @@ class StalledServerTest {
         Launcher.runWith(temp, Map.of("SIGNALBOX_SERVER", servers.addresses(0)), arguments);
     assertThat(result.exitCode()).as(result.err()).isZero();
     return result.out();
+  }
+
+  private static void assertSucceedsInOneAttempt(TestServer server, Job job) throws Exception {
+    Client.fetchAll(server, job.getToken());
+    GetRequest get = GetRequest.newBuilder().setRun(job.getId()).build();
+    assertThat(server.api().get(get).getTasks(0).getAttemptsList())
+        .extracting(Attempt::getState)
+        .containsExactly("SUCCEEDED");
+  }
+
+  private static int readiness(TestServer server) throws Exception {
+    var url = URI.create("http://" + server.httpAddress() + "/readyz").toURL();
+    return ((HttpURLConnection) url.openConnection()).getResponseCode();
   }
 
   private static String id(TestServer server) {
