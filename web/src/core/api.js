@@ -8,6 +8,9 @@ import { get, post, remove } from './http.js';
 
 const part = encodeURIComponent;
 
+/** @type {typeof get} */
+const list = (path, query) => ({ ...get(path, { ...query, pageSize: 200 }), joinsPages: true });
+
 export const api = {
   /** @type {(query: Api.ListRequest) => Call<Api.ListResponse>} */
   listRuns: (query) => get('runs', query),
@@ -130,7 +133,7 @@ export const api = {
   /** @type {(id: string) => Call<Api.ClusterInfo>} */
   undrain: (id) => post('cluster:undrain', { id }),
   /** @type {() => Call<Api.ListNamespacesResponse>} */
-  namespaces: () => get('namespaces'),
+  namespaces: () => list('namespaces'),
   /** @type {(query: Api.ListQueuesRequest) => Call<Api.ListQueuesResponse>} */
   queues: (query) => get('queues', query),
   /** @type {(request: Api.SetQueueRequest) => Call<Api.Queue>} */
@@ -144,11 +147,11 @@ export const api = {
   /** @type {(name: string) => Call<Api.Pool>} */
   deletePool: (name) => remove(`pools/${part(name)}`),
   /** @type {() => Call<Api.ListArmadaJobSetsResponse>} */
-  armadaJobSets: () => get('armada/sets'),
+  armadaJobSets: () => list('armada/sets'),
   /** @type {(namespace: string) => Call<Api.ListDataSourcesResponse>} */
-  dataSources: (namespace) => get('dataSources', { namespace }),
+  dataSources: (namespace) => list('dataSources', { namespace }),
   /** @type {(namespace: string) => Call<Api.ListConnectionsResponse>} */
-  connections: (namespace) => get('connections', { namespace }),
+  connections: (namespace) => list('connections', { namespace }),
   /** @type {(request: Api.SetConnectionRequest) => Call<Api.ConnectionInfo>} */
   setConnection: (request) => post('connections', request),
   /** @type {(kind: string, query: Api.ListValuesRequest) => Call<Api.ListValuesResponse>} */

@@ -4,7 +4,8 @@ import { Store, sleep } from './store.js';
 /**
  * An API call that has not been sent. `response` only carries the type.
  * @template T
- * @typedef {{ method: string, url: string, body?: object, headers?: Record<string, string>, response?: T }} Call
+ * @typedef {{ method: string, url: string, body?: object, headers?: Record<string, string>, joinsPages?: boolean,
+ *   response?: T }} Call
  */
 
 const READ_TIMEOUT_MS = 70_000;
@@ -70,6 +71,24 @@ export async function open({ method, url, body, headers }, signal) {
 }
 
 /**
+ * Reads a response. With `joinsPages`, its lists also have the items of all further pages.
+ * @param {Call<unknown>} call
+ * @param {AbortSignal} signal
+ */
+async function read(call, signal) {
+  const all = await (await open(call, signal)).json();
+  while (call.joinsPages && all.nextPageToken) {
+    const url = `${call.url}&pageToken=${encodeURIComponent(all.nextPageToken)}`;
+    const page = await (await open({ ...call, url }, signal)).json();
+    for (const [key, items] of Object.entries(page)) {
+      if (Array.isArray(items)) all[key] = [...(all[key] ?? []), ...items];
+    }
+    all.nextPageToken = page.nextPageToken;
+  }
+  return all;
+}
+
+/**
  * @template T
  * @param {Call<T>} call
  * @param {AbortSignal} [signal]
@@ -77,7 +96,7 @@ export async function open({ method, url, body, headers }, signal) {
  */
 export async function send(call, signal) {
   const timeout = AbortSignal.timeout(READ_TIMEOUT_MS);
-  const result = open(call, signal ? AbortSignal.any([signal, timeout]) : timeout).then((response) => response.json());
+  const result = read(call, signal ? AbortSignal.any([signal, timeout]) : timeout);
   if (!/[?&]waitSeconds=|v1\/fetch$/.test(call.url)) inProgress.add(result);
   try {
     return await result;

@@ -29,7 +29,6 @@ import io.grpc.stub.AbstractBlockingStub;
 import io.grpc.stub.ClientCalls;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -248,16 +247,20 @@ public final class Session implements AutoCloseable {
   /** Calls a list method, which has page_token and next_page_token, and joins all pages. */
   public <Q extends Message, A extends Message, T> List<T> list(
       MethodDescriptor<Q, A> method, Q request, Function<A, List<T>> items) {
-    FieldDescriptor pageToken = request.getDescriptorForType().findFieldByName("page_token");
-    List<T> all = new ArrayList<>();
-    Object token = "";
-    do {
-      @SuppressWarnings("unchecked") // A message's builder builds the same type.
-      A page = call(method, (Q) request.toBuilder().setField(pageToken, token).build());
-      all.addAll(items.apply(page));
-      token = page.getField(page.getDescriptorForType().findFieldByName("next_page_token"));
-    } while (!token.equals(""));
-    return all;
+    return items.apply(joinPages(request, each -> call(method, each)));
+  }
+
+  /** Returns one response with the items of all pages. */
+  @SuppressWarnings("unchecked") // A message's builder builds the same type.
+  public static <Q extends Message, A extends Message> A joinPages(Q request, Function<Q, A> call) {
+    FieldDescriptor token = request.getDescriptorForType().findFieldByName("page_token");
+    Message.Builder all = call.apply(request).toBuilder();
+    FieldDescriptor next = all.getDescriptorForType().findFieldByName("next_page_token");
+    while (!all.getField(next).equals("")) {
+      Q following = (Q) request.toBuilder().setField(token, all.getField(next)).build();
+      all.clearField(next).mergeFrom(call.apply(following));
+    }
+    return (A) all.build();
   }
 
   /** Calls another gRPC service of the server. The call may be retried. */

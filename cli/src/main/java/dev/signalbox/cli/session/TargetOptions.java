@@ -1,5 +1,6 @@
 package dev.signalbox.cli.session;
 
+import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -58,6 +59,14 @@ public final class TargetOptions extends HelpOption {
   public <Q, A> A call(ProcessContext context, MethodDescriptor<Q, A> method, Q request) {
     try (Session session = Session.open(context, this)) {
       return session.call(method, request);
+    }
+  }
+
+  /** Like {@link #call} for a list method. Returns one response with the items of all pages. */
+  public <Q extends Message, A extends Message> A list(
+      ProcessContext context, MethodDescriptor<Q, A> method, Q request) {
+    try (Session session = Session.open(context, this)) {
+      return Session.joinPages(request, each -> session.call(method, each));
     }
   }
 }

@@ -53,7 +53,7 @@ public final class RetiredSecrets {
    * @return the entries that change; one with an empty text is to be removed
    */
   public static List<SharedValue> changes(
-      SharedValues values, String fullName, String text, Collection<Run> runs, long nextFence) {
+      SharedValues values, String fullName, String text, Collection<Run> started, long nextFence) {
     SortedMap<String, List<String>> candidates = new TreeMap<>();
     values
         .all(Kind.RETIRED_SECRET)
@@ -67,7 +67,8 @@ public final class RetiredSecrets {
               lines.add(nextFence + " " + old.text());
               candidates.put(fullName, lines);
             });
-    Map<String, Set<Long>> fences = candidates.isEmpty() ? Map.of() : fencesBySecret(runs, values);
+    Map<String, Set<Long>> fences =
+        candidates.isEmpty() ? Map.of() : fencesBySecret(started, values);
     List<SharedValue> changes = new ArrayList<>();
     candidates.forEach(
         (name, lines) -> {
@@ -84,9 +85,10 @@ public final class RetiredSecrets {
     return changes;
   }
 
-  private static Map<String, Set<Long>> fencesBySecret(Collection<Run> runs, SharedValues values) {
+  private static Map<String, Set<Long>> fencesBySecret(
+      Collection<Run> started, SharedValues values) {
     Map<String, Set<Long>> fences = new TreeMap<>();
-    for (Run run : runs) {
+    for (Run run : started) {
       for (int task = 0; task < run.tasks().size(); task++) {
         OptionalLong fence = firstFence(run.task(task));
         if (fence.isPresent()) {

@@ -1,16 +1,14 @@
 package dev.signalbox.core.access;
 
 import dev.signalbox.core.access.SharedValue.Kind;
+import dev.signalbox.core.collect.ByName;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** All secrets and variables of the cluster. Immutable, so that any thread may read them. */
 public final class SharedValues {
-  public static final SharedValues NONE = new SharedValues(new TreeMap<>(), 0);
+  public static final SharedValues NONE = new SharedValues(ByName.empty(), 0);
 
   /** The most secrets, variables and data sources in total, excluding secrets' former values. */
   public static final int COUNT_MAX = 10_000;
@@ -19,11 +17,11 @@ public final class SharedValues {
   public static final long CHARS_MAX = 64L * 1024 * 1024;
 
   /** The values, keyed by kind and name, as in {@code SECRET team-a/db-password}. */
-  private final SortedMap<String, SharedValue> all;
+  private final ByName<SharedValue> all;
 
   private final long chars;
 
-  private SharedValues(SortedMap<String, SharedValue> all, long chars) {
+  private SharedValues(ByName<SharedValue> all, long chars) {
     this.all = all;
     this.chars = chars;
   }
@@ -43,23 +41,21 @@ public final class SharedValues {
   /** Returns the values of one kind, sorted by name. */
   public Collection<SharedValue> all(Kind kind) {
     // "!" is the character after the keys' space separator, so it ends the range.
-    return Collections.unmodifiableCollection(all.subMap(key(kind, ""), kind + "!").values());
+    return all.between(key(kind, ""), kind + "!").toList();
   }
 
   public Collection<SharedValue> all() {
-    return Collections.unmodifiableCollection(all.values());
+    return all.after("");
   }
 
   public SharedValues with(SharedValue value) {
-    SortedMap<String, SharedValue> next = new TreeMap<>(all);
-    SharedValue before = next.put(key(value.kind(), value.name()), value);
-    return new SharedValues(next, chars + length(value) - length(before));
+    String key = key(value.kind(), value.name());
+    return new SharedValues(all.with(key, value), chars + length(value) - length(all.get(key)));
   }
 
   public SharedValues without(Kind kind, String name) {
-    SortedMap<String, SharedValue> rest = new TreeMap<>(all);
-    SharedValue gone = rest.remove(key(kind, name));
-    return new SharedValues(rest, chars - length(gone));
+    String key = key(kind, name);
+    return new SharedValues(all.with(key, null), chars - length(all.get(key)));
   }
 
   private static int length(@Nullable SharedValue value) {

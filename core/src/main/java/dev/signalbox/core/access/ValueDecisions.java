@@ -66,7 +66,11 @@ public final class ValueDecisions {
     }
     for (SharedValue each :
         RetiredSecrets.changes(
-            state.values(), command.name(), text, state.runs().values(), state.nextFence())) {
+            state.values(),
+            command.name(),
+            text,
+            state.frozenRuns().started().asCollection(),
+            state.nextFence())) {
       step.emit(
           each.text().isEmpty()
               ? new ValueEvent.ValueGone(each)

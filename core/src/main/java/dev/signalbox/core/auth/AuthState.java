@@ -30,6 +30,11 @@ public final class AuthState {
     return settings.all(kind);
   }
 
+  /** The records whose keys follow this one, sorted by key. */
+  public <T extends AuthRecord> Stream<T> after(Setting.Kind<T> kind, String key) {
+    return settings.after(kind, key);
+  }
+
   public int count(Setting.Kind<? extends AuthRecord> kind) {
     return settings.count(kind);
   }

@@ -77,6 +77,13 @@ public final class TaggedFields {
     return this;
   }
 
+  public TaggedFields copy() {
+    TaggedFields copy = new TaggedFields();
+    copy.values.putAll(values);
+    copy.nested.addAll(nested);
+    return copy;
+  }
+
   public Optional<ByteReader> get(Field field) {
     return Optional.ofNullable(values.get(field)).map(ByteReader::new);
   }

@@ -39,8 +39,33 @@ public final class ByName<V> {
     return value == null ? otherwise : value;
   }
 
+  public boolean has(String name) {
+    return get(name) != null;
+  }
+
+  /** Adds to a counter. A counter at zero has no entry. */
+  public static ByName<Long> counted(ByName<Long> counts, String name, long change) {
+    if (change == 0) {
+      return counts;
+    }
+    long sum = counts.getOrDefault(name, 0L) + change;
+    return counts.with(name, sum == 0 ? null : sum);
+  }
+
+  public Stream<Map.Entry<String, V>> entries() {
+    return entries.stream();
+  }
+
+  public Stream<V> values() {
+    return entries().map(Map.Entry::getValue);
+  }
+
   public Stream<String> names() {
     return entries.stream().map(Map.Entry::getKey);
+  }
+
+  public Stream<String> namesAfter(String name) {
+    return entries.from(each -> each.getKey().compareTo(name) <= 0).map(Map.Entry::getKey);
   }
 
   /** The values whose names are at least {@code from}, and sort before {@code to}. */

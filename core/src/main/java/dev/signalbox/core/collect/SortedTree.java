@@ -1,6 +1,8 @@
 package dev.signalbox.core.collect;
 
+import java.util.AbstractCollection;
 import java.util.ArrayDeque;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.Iterator;
@@ -17,24 +19,34 @@ import org.jspecify.annotations.Nullable;
 
 /** An immutable sorted set: an AVL tree with structural sharing and logarithmic changes. */
 public final class SortedTree<T> {
-  private record Node<T>(@Nullable Node<T> left, T value, @Nullable Node<T> right, int height) {}
+  private record Node<T>(
+      @Nullable Node<T> left, T value, @Nullable Node<T> right, int height, int size) {}
 
   private final Comparator<T> order;
   private final @Nullable Node<T> root;
-  private final int size;
 
-  private SortedTree(Comparator<T> order, @Nullable Node<T> root, int size) {
+  private SortedTree(Comparator<T> order, @Nullable Node<T> root) {
     this.order = order;
     this.root = root;
-    this.size = size;
   }
 
   public static <T> SortedTree<T> empty(Comparator<T> order) {
-    return new SortedTree<>(order, null, 0);
+    return new SortedTree<>(order, null);
   }
 
   public int size() {
-    return size;
+    return size(root);
+  }
+
+  /** The length of a leading range for which the predicate holds. Takes logarithmic time. */
+  public int countWhile(Predicate<T> leading) {
+    int count = 0;
+    for (Node<T> node = root; node != null; ) {
+      boolean counts = leading.test(node.value);
+      count += counts ? size(node.left) + 1 : 0;
+      node = counts ? node.right : node.left;
+    }
+    return count;
   }
 
   /** The element that sorts equal to this one. */
@@ -43,7 +55,7 @@ public final class SortedTree<T> {
   }
 
   /** The element that matches a key. {@code compare} must agree with the tree's order. */
-  <K> @Nullable T search(K key, ToIntBiFunction<K, T> compare) {
+  public <K> @Nullable T search(K key, ToIntBiFunction<K, T> compare) {
     Node<T> node = root;
     while (node != null) {
       int side = compare.applyAsInt(key, node.value);
@@ -56,9 +68,9 @@ public final class SortedTree<T> {
   }
 
   /** Adds values that are distinct and in order. An empty tree takes linear time for that. */
-  SortedTree<T> withSorted(List<T> values) {
+  public SortedTree<T> withSorted(List<T> values) {
     if (root == null) {
-      return new SortedTree<>(order, balanced(values), values.size());
+      return new SortedTree<>(order, balanced(values));
     }
     SortedTree<T> tree = this;
     for (T value : values) {
@@ -79,15 +91,29 @@ public final class SortedTree<T> {
 
   /** Adds the value, or replaces the element that sorts equal to it. */
   public SortedTree<T> with(T value) {
-    return new SortedTree<>(order, insert(root, value), find(value).isPresent() ? size : size + 1);
+    return new SortedTree<>(order, insert(root, value));
   }
 
   public SortedTree<T> without(T value) {
-    return find(value).isEmpty() ? this : new SortedTree<>(order, delete(root, value), size - 1);
+    return find(value).isEmpty() ? this : new SortedTree<>(order, delete(root, value));
   }
 
   public Stream<T> stream() {
     return from(_ -> false);
+  }
+
+  public Collection<T> asCollection() {
+    return new AbstractCollection<>() {
+      @Override
+      public Iterator<T> iterator() {
+        return SortedTree.this.stream().iterator();
+      }
+
+      @Override
+      public int size() {
+        return SortedTree.this.size();
+      }
+    };
   }
 
   /** The elements in order, without a leading range for which the predicate holds. */
@@ -154,7 +180,7 @@ public final class SortedTree<T> {
   private static <T> void split(Deque<Node<T>> stack) {
     Node<T> node = stack.pop();
     Optional.ofNullable(node.right).ifPresent(stack::push);
-    stack.push(new Node<>(null, node.value, null, 1));
+    stack.push(new Node<>(null, node.value, null, 1, 1));
     Optional.ofNullable(node.left).ifPresent(stack::push);
   }
 
@@ -214,7 +240,12 @@ public final class SortedTree<T> {
   }
 
   private static <T> Node<T> join(@Nullable Node<T> left, T value, @Nullable Node<T> right) {
-    return new Node<>(left, value, right, 1 + Math.max(height(left), height(right)));
+    int height = 1 + Math.max(height(left), height(right));
+    return new Node<>(left, value, right, height, size(left) + 1 + size(right));
+  }
+
+  private static int size(@Nullable Node<?> node) {
+    return node == null ? 0 : node.size;
   }
 
   private static int height(@Nullable Node<?> node) {

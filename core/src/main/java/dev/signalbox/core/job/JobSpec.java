@@ -168,4 +168,14 @@ public record JobSpec(
   public int indexOf(String task) {
     return tasks.place(task);
   }
+
+  /** The pools that the job's tasks name. */
+  public List<String> pools() {
+    return List.copyOf(
+        allTasks().stream()
+            .map(task -> task.get(TaskOption.POOL).name())
+            .filter(name -> !name.isEmpty())
+            .distinct()
+            .toList());
+  }
 }

@@ -2,6 +2,7 @@ package dev.signalbox.core.machine;
 
 import dev.signalbox.core.budget.StateBudget;
 import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.run.FrozenRuns;
 import dev.signalbox.core.run.RuleSet;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
@@ -32,6 +33,12 @@ public interface StateView {
 
   /** The live runs by number. Any thread may read them. */
   NavigableMap<Long, Run> runs();
+
+  /** The live runs as they are now, which later changes leave alone. Any thread may call it. */
+  FrozenRuns frozenRuns();
+
+  /** The live run that the task has started and waits for. */
+  Optional<Run> awaitedBy(TaskRef task);
 
   /** The live runs with this job name, oldest first. */
   List<Run> runsOf(String job);

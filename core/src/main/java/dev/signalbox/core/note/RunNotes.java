@@ -4,7 +4,7 @@ import dev.signalbox.core.budget.LimitRules;
 import dev.signalbox.core.budget.StateBudget;
 import dev.signalbox.core.budget.StateKind;
 import dev.signalbox.core.codec.ByteReader;
-import dev.signalbox.core.codec.ByteWriter;
+import dev.signalbox.core.collect.SortedTree;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.machine.Decision;
@@ -12,12 +12,12 @@ import dev.signalbox.core.machine.StateView;
 import dev.signalbox.core.machine.Step;
 import dev.signalbox.core.run.RunId;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.stream.Stream;
 
 /**
  * Users' notes on live and finished runs. Notes are kept in the replicated state, not with their
@@ -26,7 +26,8 @@ import java.util.stream.Stream;
 public final class RunNotes {
   private static final int PER_RUN_MAX = 50;
 
-  private final Map<RunId, List<RunNote>> byRun = new ConcurrentSkipListMap<>();
+  private volatile SortedTree<List<RunNote>> byRun =
+      SortedTree.empty(Comparator.comparing(notes -> notes.getFirst().run()));
   private final Map<String, Long> namespaceBytes = new TreeMap<>();
   private final StateBudget budget;
   private long bytes;
@@ -37,16 +38,18 @@ public final class RunNotes {
 
   /** The run's notes, oldest first. */
   public List<RunNote> of(RunId run) {
-    return byRun.getOrDefault(run, List.of());
+    return Objects.requireNonNullElse(
+        byRun.search(run, (id, notes) -> id.compareTo(notes.getFirst().run())), List.of());
   }
 
   public Optional<RunNote> find(RunId run, String id) {
     return of(run).stream().filter(note -> note.id().equals(id)).findFirst();
   }
 
-  /** All notes, ordered by run id. */
-  public Stream<RunNote> all() {
-    return byRun.values().stream().flatMap(List::stream);
+  /** All notes, ordered by run id. Later changes leave the result alone. */
+  public Iterable<RunNote> all() {
+    SortedTree<List<RunNote>> now = byRun;
+    return () -> now.stream().flatMap(List::stream).iterator();
   }
 
   /** Adds the note, or deletes it if its text is empty. Repeating either changes nothing. */
@@ -91,11 +94,7 @@ public final class RunNotes {
       notes.add(note);
       count(note, 1);
     }
-    if (notes.isEmpty()) {
-      byRun.remove(note.run());
-    } else {
-      byRun.put(note.run(), List.copyOf(notes));
-    }
+    byRun = notes.isEmpty() ? byRun.without(List.of(note)) : byRun.with(List.copyOf(notes));
   }
 
   private void count(RunNote note, int sign) {
@@ -108,11 +107,7 @@ public final class RunNotes {
   }
 
   public boolean isEmpty() {
-    return byRun.isEmpty();
-  }
-
-  public void write(ByteWriter out) {
-    all().forEach(note -> note.write(out));
+    return byRun.size() == 0;
   }
 
   public void read(ByteReader in) {

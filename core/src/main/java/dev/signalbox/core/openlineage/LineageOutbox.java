@@ -2,12 +2,13 @@ package dev.signalbox.core.openlineage;
 
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
+import dev.signalbox.core.collect.SortedTree;
 import dev.signalbox.core.job.DatasetUse;
 import dev.signalbox.core.run.RunId;
-import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /** The events that the endpoint has yet to accept, oldest first. Readers need the state's lock. */
 public final class LineageOutbox {
@@ -34,10 +35,13 @@ public final class LineageOutbox {
       long rejected,
       long droppedMs) {}
 
-  private final ArrayDeque<LineageEvent> events = new ArrayDeque<>();
+  /** By their numbers. */
+  private SortedTree<Map.Entry<Long, LineageEvent>> events =
+      SortedTree.empty(Map.Entry.comparingByKey());
 
   /** The datasets reported so far by each live run that has a START event. */
-  private final TreeMap<Long, DatasetUse> open = new TreeMap<>();
+  private SortedTree<Map.Entry<Long, DatasetUse>> open =
+      SortedTree.empty(Map.Entry.comparingByKey());
 
   private boolean enabled;
   private long first;
@@ -63,7 +67,7 @@ public final class LineageOutbox {
     return new View(
         enabled,
         first,
-        events.stream().limit(eventsMax).toList(),
+        events.stream().limit(eventsMax).map(Map.Entry::getValue).toList(),
         events.size(),
         overflowed,
         rejected,
@@ -72,11 +76,11 @@ public final class LineageOutbox {
 
   /** The datasets that the run has reported. Empty unless its START event was added. */
   public Optional<DatasetUse> reportedBy(RunId run) {
-    return Optional.ofNullable(open.get(run.value()));
+    return open.find(unreported(run)).map(Map.Entry::getValue);
   }
 
   public boolean hasRoomFor(RunId run) {
-    return bytes < (open.containsKey(run.value()) ? 2 * BYTES_MAX : BYTES_MAX);
+    return bytes < (reportedBy(run).isPresent() ? 2 * BYTES_MAX : BYTES_MAX);
   }
 
   /**
@@ -95,26 +99,30 @@ public final class LineageOutbox {
         enabled = on;
         if (!on) {
           removeBefore(Long.MAX_VALUE);
-          open.clear();
+          open = SortedTree.empty(Map.Entry.comparingByKey());
         }
       }
       case OutboxChange.Added(LineageEvent event) -> {
         add(event);
         if (event.state().terminal()) {
-          open.remove(event.run().value());
+          open = open.without(unreported(event.run()));
         } else {
-          open.put(event.run().value(), DatasetUse.NONE);
+          open = open.with(unreported(event.run()));
         }
       }
       case OutboxChange.Reported e ->
-          open.computeIfPresent(e.run().value(), (_, before) -> bounded(before.and(e.datasets())));
+          reportedBy(e.run())
+              .ifPresent(
+                  before ->
+                      open =
+                          open.with(Map.entry(e.run().value(), bounded(before.and(e.datasets())))));
       case OutboxChange.Overflowed e -> {
-        open.remove(e.run().value());
+        open = open.without(unreported(e.run()));
         overflowed += e.events();
         droppedMs = e.timeMs();
       }
       case OutboxChange.Sent e -> {
-        if (e.dropped() && e.next() > first && !events.isEmpty()) {
+        if (e.dropped() && e.next() > first && events.size() > 0) {
           rejected++;
           droppedMs = e.timeMs();
         }
@@ -123,22 +131,39 @@ public final class LineageOutbox {
     }
   }
 
+  private static Map.Entry<Long, DatasetUse> unreported(RunId run) {
+    return Map.entry(run.value(), DatasetUse.NONE);
+  }
+
   private void add(LineageEvent event) {
-    events.add(event);
+    events = events.with(Map.entry(first + events.size(), event));
     bytes += event.bytes();
   }
 
   private void removeBefore(long number) {
-    while (first < number && !events.isEmpty()) {
-      bytes -= events.remove().bytes();
+    while (first < number && events.size() > 0) {
+      var oldest = events.stream().findFirst().orElseThrow();
+      events = events.without(oldest);
+      bytes -= oldest.getValue().bytes();
       first++;
     }
   }
 
-  public void write(ByteWriter out) {
-    out.bool(enabled).varint(first).varint(overflowed).varint(rejected).varint(droppedMs);
-    out.list(List.copyOf(events), LineageEvent::write).varint(open.size());
-    open.forEach((run, use) -> use.write(out.varint(run)));
+  /** Captures the outbox for a snapshot in constant time. */
+  public Consumer<ByteWriter> writer() {
+    View now = view(0);
+    var pending = events;
+    var reported = open;
+    return out -> {
+      out.bool(now.enabled())
+          .varint(now.first())
+          .varint(now.overflowed())
+          .varint(now.rejected())
+          .varint(now.droppedMs());
+      out.list(pending.stream().map(Map.Entry::getValue).toList(), LineageEvent::write)
+          .varint(reported.size());
+      reported.stream().forEach(run -> run.getValue().write(out.varint(run.getKey())));
+    };
   }
 
   public void read(ByteReader in) {
@@ -149,7 +174,7 @@ public final class LineageOutbox {
     droppedMs = in.varint();
     in.list(LineageEvent::read).forEach(this::add);
     for (int count = in.count(in.remaining()); count > 0; count--) {
-      open.put(in.varint(), DatasetUse.read(in));
+      open = open.with(Map.entry(in.varint(), DatasetUse.read(in)));
     }
   }
 }

@@ -90,14 +90,16 @@ final class Demand {
     return positions != null && positions.contains(position);
   }
 
-  void add(QueueKey queueKey, QueuePosition position) {
-    byQueue.computeIfAbsent(queueKey, any -> new TreeSet<>()).add(position);
+  boolean add(QueueKey queueKey, QueuePosition position) {
+    return byQueue.computeIfAbsent(queueKey, any -> new TreeSet<>()).add(position);
   }
 
-  void remove(QueueKey queueKey, QueuePosition position) {
+  boolean remove(QueueKey queueKey, QueuePosition position) {
     TreeSet<QueuePosition> positions = byQueue.get(queueKey);
-    if (positions != null && positions.remove(position) && positions.isEmpty()) {
+    boolean removed = positions != null && positions.remove(position);
+    if (positions != null && positions.isEmpty()) {
       byQueue.remove(queueKey);
     }
+    return removed;
   }
 }

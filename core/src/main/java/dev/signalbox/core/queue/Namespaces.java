@@ -2,14 +2,13 @@ package dev.signalbox.core.queue;
 
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
+import dev.signalbox.core.collect.ByName;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunEvent;
 import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.run.TaskResources;
 import dev.signalbox.core.run.WorkerId;
-import java.util.Collection;
-import java.util.Collections;
 import java.util.List;
 import java.util.TreeMap;
 
@@ -18,38 +17,37 @@ public final class Namespaces {
   /** A pseudo queue name for the fair share of all worker slots. */
   private static final String SLOTS = "";
 
-  private final TreeMap<String, NamespaceLoad> loads = new TreeMap<>();
+  private ByName<NamespaceLoad> loads = ByName.empty();
 
   /** The fair-share usage of each queue. */
   private final TreeMap<String, Shares> shares = new TreeMap<>();
 
-  /** The namespaces with live runs or a custom weight, sorted by name. */
-  public Collection<NamespaceLoad> all() {
-    return Collections.unmodifiableCollection(loads.values());
+  /** The namespaces with live runs or a custom weight. Later changes leave the result alone. */
+  public ByName<NamespaceLoad> all() {
+    return loads;
   }
 
   public int weight(String name) {
-    NamespaceLoad load = loads.get(name);
-    return load == null ? NamespaceLoad.WEIGHT_DEFAULT : load.weight();
+    return load(name).weight();
   }
 
   public void weigh(String name, int weight) {
-    NamespaceLoad load = loads.computeIfAbsent(name, NamespaceLoad::new);
-    load.weight(weight);
-    dropIfUsual(load);
+    NamespaceLoad load = load(name);
+    put(new NamespaceLoad(name, weight, load.running(), load.waiting()));
   }
 
   void count(Run run, int change) {
-    String name = FullName.namespace(run.spec().name());
-    NamespaceLoad load = loads.computeIfAbsent(name, NamespaceLoad::new);
-    load.count(run.state() == RunState.QUEUED, change);
-    dropIfUsual(load);
+    put(
+        load(FullName.namespace(run.spec().name()))
+            .counted(run.state() == RunState.QUEUED, change));
   }
 
-  private void dropIfUsual(NamespaceLoad load) {
-    if (load.isUsual()) {
-      loads.remove(load.name());
-    }
+  private NamespaceLoad load(String name) {
+    return loads.getOrDefault(name, NamespaceLoad.idle(name));
+  }
+
+  private void put(NamespaceLoad load) {
+    loads = loads.with(load.name(), load.isUsual() ? null : load);
   }
 
   long aheadAtSlots(String namespace) {
@@ -92,6 +90,14 @@ public final class Namespaces {
     }
   }
 
+  /** A copy for a snapshot. Like a round of placement, it copies the fair-share usage. */
+  public Namespaces frozen() {
+    Namespaces copy = new Namespaces();
+    copy.loads = loads;
+    shares.forEach((queue, usage) -> copy.shares.put(queue, usage.copy()));
+    return copy;
+  }
+
   /** Returns an action that restores the current fair-share usage. */
   public Runnable saveShares() {
     TreeMap<String, Shares> saved = new TreeMap<>(shares);
@@ -123,9 +129,7 @@ public final class Namespaces {
   }
 
   private List<NamespaceLoad> weighted() {
-    return loads.values().stream()
-        .filter(load -> load.weight() != NamespaceLoad.WEIGHT_DEFAULT)
-        .toList();
+    return loads.values().filter(load -> load.weight() != NamespaceLoad.WEIGHT_DEFAULT).toList();
   }
 
   public void write(ByteWriter out) {

@@ -2,6 +2,7 @@ package dev.signalbox.core.queue;
 
 import dev.signalbox.core.budget.StateBudget.Purpose;
 import dev.signalbox.core.budget.StateKind;
+import dev.signalbox.core.collect.ByName;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.machine.Decision;
@@ -11,7 +12,6 @@ import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.WorkerId;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.core.validation.DefaultEngines;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
@@ -78,8 +78,17 @@ public final class QueueDecisions {
       if (!state.hasQueue(name)) {
         return Step.rejected(Reason.UNKNOWN_QUEUE, name);
       }
-      if (state.runs().values().stream().anyMatch(run -> run.spec().queue().equals(name))) {
+      if (state.hasRunsIn(name)) {
         return Step.rejected(Reason.QUEUE_USED, name);
+      }
+      if (state.admissionRules().guardsNamedQueues()
+          && (state.jobs().inQueue(name).findAny().isPresent() || state.hasBackfillIn(name))) {
+        // The caller may not be allowed to see the job, so the message does not name it.
+        return Step.rejected(
+            ErrorCode.QUEUE_IN_USE,
+            "a job or an unfinished backfill runs in queue "
+                + name
+                + "; give the job another queue, or cancel the backfill");
       }
     } else if (!state.hasQueue(name)) {
       if (!hasRoom(state, name, StateKind.QUEUES, state.queues().size(), QUEUES_MAX)) {
@@ -98,20 +107,20 @@ public final class QueueDecisions {
   }
 
   static Decision setPool(Step<? extends QueueView> step, QueueCommand.SetPool set) {
-    Map<String, Integer> pools = step.state().readyQueues().pools().sizes();
-    if (set.slots() < 0 && !pools.containsKey(set.name())) {
+    ByName<Integer> pools = step.state().readyQueues().pools().sizes();
+    if (set.slots() < 0 && !pools.has(set.name())) {
       return Step.rejected(
           ErrorCode.POOL_NOT_FOUND, "pool " + Quoting.quote(set.name()) + " does not exist");
     }
     if (set.slots() < 0
-        && step.state().runs().values().stream().anyMatch(run -> needsPool(run, set.name()))) {
+        && step.state().runsUsing(set.name()).anyMatch(run -> needsPool(run, set.name()))) {
       return Step.rejected(
           ErrorCode.POOL_IN_USE,
           "unfinished tasks use pool "
               + Quoting.quote(set.name())
               + "; wait for their runs, or cancel them");
     }
-    boolean adds = !pools.containsKey(set.name());
+    boolean adds = !pools.has(set.name());
     if (adds
         && !hasRoom(step.state(), set.name(), StateKind.POOLS, pools.size(), Pools.COUNT_MAX)) {
       return Step.rejected(

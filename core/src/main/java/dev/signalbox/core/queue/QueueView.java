@@ -2,11 +2,13 @@ package dev.signalbox.core.queue;
 
 import dev.signalbox.core.machine.Effect;
 import dev.signalbox.core.registry.RegistryView;
+import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.WorkerId;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The part of the state that this package reads. */
 public interface QueueView extends RegistryView {
@@ -14,6 +16,16 @@ public interface QueueView extends RegistryView {
 
   PlacementRules placementRules();
 
+  /** Whether a live run is in the queue. Unlike the queue's counts, this includes held runs. */
+  boolean hasRunsIn(String queue);
+
+  /** The live runs with a task that names the pool, also if that task has ended. */
+  Stream<Run> runsUsing(String pool);
+
+  /** Whether an unfinished backfill names the queue. */
+  boolean hasBackfillIn(String queue);
+
+  /** The queues as they are now, by name. Later changes leave the collection alone. */
   default Collection<RunQueue> queues() {
     return readyQueues().queues();
   }

@@ -4,14 +4,12 @@ import dev.signalbox.core.auth.AuthState;
 import dev.signalbox.core.auth.Quota;
 import dev.signalbox.core.budget.LimitRules;
 import dev.signalbox.core.budget.StateBudget;
+import dev.signalbox.core.collect.ByName;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.Resources;
 import dev.signalbox.core.run.Run;
-import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** What each namespace uses, and whether its policy leaves room for more. */
@@ -19,16 +17,28 @@ public final class Quotas {
   public record Usage(
       String namespace, int tasks, int runs, long storedBytes, Resources resources, Quota quota) {}
 
-  private final Map<String, Long> tasks = new TreeMap<>();
-  private final Map<String, Long> runs = new TreeMap<>();
-  private final Map<String, Long> liveBytes = new TreeMap<>();
-  private final StoredOutput stored = new StoredOutput();
-  private final Map<String, Resources> resources = new TreeMap<>();
+  private ByName<Long> tasks = ByName.empty();
+  private ByName<Long> runs = ByName.empty();
+  private ByName<Long> liveBytes = ByName.empty();
+  private StoredOutput stored = new StoredOutput();
+  private ByName<Resources> resources = ByName.empty();
   private final StateBudget budget;
   private volatile WorkerAccess access = WorkerAccess.OPEN;
 
   Quotas(StateBudget budget) {
     this.budget = budget;
+  }
+
+  /** A copy whose usage can be read without the lock. Takes constant time, and needs the lock. */
+  public Quotas frozen() {
+    Quotas copy = new Quotas(budget);
+    copy.tasks = tasks;
+    copy.runs = runs;
+    copy.liveBytes = liveBytes;
+    copy.stored = stored.frozen();
+    copy.resources = resources;
+    copy.access = access;
+    return copy;
   }
 
   public StateBudget budget() {
@@ -59,15 +69,17 @@ public final class Quotas {
         access.quota(namespace));
   }
 
-  /** The usage of each namespace that uses anything or has its own quota, sorted by name. */
   public List<Usage> all() {
+    return namespaces().map(this::usage).toList();
+  }
+
+  /** The namespaces that use anything or have their own quota, sorted. */
+  public Stream<String> namespaces() {
     return Stream.of(
-            tasks.keySet(), runs.keySet(), stored.namespaces(), access.namespacesWithQuota())
-        .flatMap(Collection::stream)
+            tasks.names(), runs.names(), stored.namespaces(), access.namespacesWithQuota().stream())
+        .flatMap(names -> names)
         .distinct()
-        .sorted()
-        .map(this::usage)
-        .toList();
+        .sorted();
   }
 
   public boolean limitsRunsOf(Run run) {
@@ -207,11 +219,11 @@ public final class Quotas {
   void countTask(Run run, Requirements asked, int sign) {
     if (asked.slot()) {
       for (String payer : payers(namespaceOf(run), asked)) {
-        count(tasks, payer, sign);
+        tasks = ByName.counted(tasks, payer, sign);
         if (!asked.resources().isEmpty()) {
           Resources sum =
               resources.getOrDefault(payer, Resources.NONE).plus(asked.resources(), sign);
-          resources.compute(payer, (_, _) -> sum.isEmpty() ? null : sum);
+          resources = resources.with(payer, sum.isEmpty() ? null : sum);
         }
       }
     }
@@ -219,21 +231,22 @@ public final class Quotas {
 
   /** Counts a run that was submitted or restored. */
   public void runAdded(Run run) {
-    count(runs, namespaceOf(run), 1);
-    count(liveBytes, namespaceOf(run), StoredOutput.bytesOf(run));
+    runs = ByName.counted(runs, namespaceOf(run), 1);
+    liveBytes = ByName.counted(liveBytes, namespaceOf(run), StoredOutput.bytesOf(run));
   }
 
   public void taskChanged(Run before, Run after, int task) {
-    count(
-        liveBytes,
-        namespaceOf(after),
-        StoredOutput.bytesOf(after, task) - StoredOutput.bytesOf(before, task));
+    liveBytes =
+        ByName.counted(
+            liveBytes,
+            namespaceOf(after),
+            StoredOutput.bytesOf(after, task) - StoredOutput.bytesOf(before, task));
   }
 
   public void runEnded(Run run, LimitRules limits) {
     long bytes = StoredOutput.bytesOf(run);
-    count(runs, namespaceOf(run), -1);
-    count(liveBytes, namespaceOf(run), -bytes);
+    runs = ByName.counted(runs, namespaceOf(run), -1);
+    liveBytes = ByName.counted(liveBytes, namespaceOf(run), -bytes);
     if (bytes > 0 && limits.enforcesQuotas()) {
       stored.add(namespaceOf(run), run.endedMs(), bytes);
     }
@@ -241,11 +254,5 @@ public final class Quotas {
 
   static String namespaceOf(Run run) {
     return FullName.namespace(run.spec().name());
-  }
-
-  private static void count(Map<String, Long> counts, String namespace, long change) {
-    if (change != 0 && counts.merge(namespace, change, Long::sum) == 0) {
-      counts.remove(namespace);
-    }
   }
 }

@@ -3,6 +3,7 @@ package dev.signalbox.core.queue;
 import dev.signalbox.core.budget.ServerHeaps;
 import dev.signalbox.core.budget.StateBudget;
 import dev.signalbox.core.budget.StateKind;
+import dev.signalbox.core.collect.ByName;
 import dev.signalbox.core.expression.JobParameters;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.RunLimits;
@@ -19,7 +20,7 @@ import dev.signalbox.core.validation.DefaultEngines;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
+import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -35,7 +36,7 @@ import java.util.function.Supplier;
  */
 public final class ReadyQueues {
 
-  private final ConcurrentSkipListMap<String, RunQueue> queues = new ConcurrentSkipListMap<>();
+  private volatile ByName<RunQueue> queues = ByName.empty();
   private final ConcurrentSkipListMap<String, WorkerSlots> workers = new ConcurrentSkipListMap<>();
 
   private final WorkerRanking ranking = new WorkerRanking();
@@ -51,6 +52,9 @@ public final class ReadyQueues {
 
   /** The runs that share a concurrency limit, by job and key. Most runs are in no group. */
   private final TreeMap<String, RunGroup> groups = new TreeMap<>();
+
+  /** The attempts that hold a slot, by the labels that they require. */
+  private ByName<Long> inSlots = ByName.empty();
 
   private DefaultEngines engines = DefaultEngines.NONE;
   private volatile WorkerPolicy policy = WorkerPolicy.NONE;
@@ -78,23 +82,15 @@ public final class ReadyQueues {
   }
 
   public Collection<RunQueue> queues() {
-    return Collections.unmodifiableCollection(queues.values());
+    return queuesAfter("");
   }
 
-  /** The run counts of each queue that accepts runs, sorted by name. */
-  public List<QueueCounts> queueCounts() {
-    return queues().stream()
-        .filter(queue -> queue.concurrency() > 0)
-        .map(RunQueue::counts)
-        .toList();
+  /** The queues whose names follow this one. Later changes leave the result alone. */
+  public Collection<RunQueue> queuesAfter(String name) {
+    return queues.after(name);
   }
 
-  /** The run counts of each namespace that has live runs or a custom weight. */
-  public List<NamespaceCounts> namespaceCounts() {
-    return namespaces().all().stream().map(NamespaceLoad::counts).toList();
-  }
-
-  /** Other threads may call this, but of the queue's mutable fields read only its concurrency. */
+  /** Any thread may call this, but the counts are exact only under the state's lock. */
   public Optional<RunQueue> queue(String name) {
     return Optional.ofNullable(queues.get(name));
   }
@@ -120,16 +116,8 @@ public final class ReadyQueues {
     return pools;
   }
 
-  /** The number of ready tasks and queued runs that wait for each pool. */
-  public Map<String, Integer> waitingForPools() {
-    Map<String, Integer> counts = new TreeMap<>();
-    for (Demand demand : demands.values()) {
-      int count = demand.byQueue().values().stream().mapToInt(Collection::size).sum();
-      demand.claims().stream()
-          .filter(claim -> claim.kind() == Claim.Kind.POOL)
-          .forEach(claim -> counts.merge(claim.name(), count, Integer::sum));
-    }
-    return counts;
+  ByName<Long> inSlots() {
+    return inSlots;
   }
 
   public Namespaces namespaces() {
@@ -158,8 +146,8 @@ public final class ReadyQueues {
   }
 
   /** All waiting tasks, including those whose labels no worker has. */
-  Collection<Demand> allDemands() {
-    return demands.values();
+  NavigableMap<Requirements, Demand> allDemands() {
+    return demands;
   }
 
   WorkerRanking ranking() {
@@ -232,13 +220,14 @@ public final class ReadyQueues {
 
   /** Concurrency 0 removes the queue once it has no live runs. See {@link RunQueue#own}. */
   public void configure(String name, int concurrency, boolean own) {
-    RunQueue queue = queues.computeIfAbsent(name, key -> new RunQueue(key, 0));
+    RunQueue queue = queueOrEmpty(name);
     int added = Integer.signum(concurrency) - Integer.signum(queue.concurrency());
     if (!name.equals(JobSpec.QUEUE_DEFAULT)) {
       quotas.budget().charge(name, StateKind.QUEUES, added * QueueDecisions.ENTRY_BYTES, added);
     }
-    queue.configure(concurrency, own);
-    dropIfEmpty(queue);
+    RunQueue next = new RunQueue(name, concurrency, own, queue.running(), queue.waiting());
+    queues = queues.with(name, next);
+    dropIfEmpty(next);
   }
 
   public void register(WorkerId worker, int slots, List<String> labels) {
@@ -299,18 +288,18 @@ public final class ReadyQueues {
   }
 
   public void enlist(Run run) {
-    RunQueue queue = queueOf(run);
+
     boolean waits = run.state() == RunState.QUEUED;
     if (waits) {
-      queue.waiting(1);
+
       awaited.count(run, 1);
     } else {
-      queue.running(1);
+
       for (int task = 0; task < run.tasks().size(); task++) {
         enlist(run, task);
       }
     }
-    namespaces.count(run, 1);
+    count(run, 1);
     String name = groupOf(run.submission());
     if (!name.isEmpty()) {
       RunGroup group = groups.computeIfAbsent(name, any -> new RunGroup());
@@ -321,18 +310,18 @@ public final class ReadyQueues {
   }
 
   public void delist(Run run) {
-    RunQueue queue = queueOf(run);
+
     boolean waits = run.state() == RunState.QUEUED;
     if (waits) {
-      queue.waiting(-1);
+
       awaited.count(run, -1);
     } else {
-      queue.running(-1);
+
       for (int task = 0; task < run.tasks().size(); task++) {
         delist(run, task);
       }
     }
-    namespaces.count(run, -1);
+    count(run, -1);
     String name = groupOf(run.submission());
     RunGroup group = groups.get(name);
     if (group != null) {
@@ -354,17 +343,25 @@ public final class ReadyQueues {
 
   /** Makes a queued run eligible for placement. */
   private void offer(Waiting run) {
-    run.beginnings().forEach((asked, place) -> demand(asked).add(run.queueKey(), place));
+    run.beginnings().forEach((asked, place) -> add(asked, run.queueKey(), place));
   }
 
   private void withdraw(Waiting run) {
-    run.beginnings()
-        .forEach(
-            (asked, place) -> {
-              Demand demand = demand(asked);
-              demand.remove(run.queueKey(), place);
-              dropIfEmpty(asked, demand);
-            });
+    run.beginnings().forEach((asked, place) -> remove(asked, run.queueKey(), place));
+  }
+
+  private void add(Requirements asked, Demand.QueueKey key, QueuePosition place) {
+    if (demand(asked).add(key, place)) {
+      pools.countWaiting(asked.claims(), 1);
+    }
+  }
+
+  private void remove(Requirements asked, Demand.QueueKey key, QueuePosition place) {
+    Demand demand = demand(asked);
+    if (demand.remove(key, place)) {
+      pools.countWaiting(asked.claims(), -1);
+    }
+    dropIfEmpty(asked, demand);
   }
 
   /** The live runs that share a concurrency limit with this submission, if there are any. */
@@ -384,7 +381,7 @@ public final class ReadyQueues {
   /** Adds one task of a RUNNING run to the index. */
   public void enlist(Run run, int task) {
     if (assignable(run, task)) {
-      demand(rules().ofReady(run, task)).add(Demand.QueueKey.begun(run), position(run, task));
+      add(rules().ofReady(run, task), Demand.QueueKey.begun(run), position(run, task));
     } else if (run.task(task).live().isPresent()) {
       countLive(run, task, 1);
     }
@@ -392,10 +389,7 @@ public final class ReadyQueues {
 
   public void delist(Run run, int task) {
     if (assignable(run, task)) {
-      Requirements asked = rules().ofReady(run, task);
-      Demand demand = demand(asked);
-      demand.remove(Demand.QueueKey.begun(run), position(run, task));
-      dropIfEmpty(asked, demand);
+      remove(rules().ofReady(run, task), Demand.QueueKey.begun(run), position(run, task));
     } else if (run.task(task).live().isPresent()) {
       countLive(run, task, -1);
     }
@@ -405,6 +399,7 @@ public final class ReadyQueues {
     Requirements asked = Requirements.of(run, task);
     pools.count(asked.claims(), sign);
     quotas.countTask(run, asked, sign);
+    inSlots = ByName.counted(inSlots, asked.labels(), asked.slot() ? sign : 0);
     Attempt attempt = run.liveAttempt(task);
     WorkerSlots worker = workers.get(attempt.worker().value());
     TaskRef ref = new TaskRef(run.id().value(), task);
@@ -422,13 +417,20 @@ public final class ReadyQueues {
 
   private void dropIfEmpty(RunQueue queue) {
     if (queue.concurrency() == 0 && queue.running() == 0 && queue.waiting() == 0) {
-      queues.remove(queue.name());
+      queues = queues.with(queue.name(), null);
       namespaces.forget(queue.name());
     }
   }
 
-  private RunQueue queueOf(Run run) {
-    return queues.computeIfAbsent(run.spec().queue(), name -> new RunQueue(name, 0));
+  private RunQueue queueOrEmpty(String name) {
+    RunQueue queue = queues.get(name);
+    return queue == null ? new RunQueue(name, 0, false, 0, 0) : queue;
+  }
+
+  private void count(Run run, int sign) {
+    String name = run.spec().queue();
+    queues = queues.with(name, queueOrEmpty(name).counted(run.state() == RunState.QUEUED, sign));
+    namespaces.count(run, sign);
   }
 
   static QueuePosition position(Run run, int task) {

@@ -2,17 +2,21 @@ package dev.signalbox.core.queue;
 
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
+import dev.signalbox.core.collect.ByName;
+import dev.signalbox.core.collect.SharedList;
 import dev.signalbox.core.job.Blob;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.run.Artifacts;
 import dev.signalbox.core.run.Attempt;
 import dev.signalbox.core.run.Run;
-import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 
 /**
  * The output size of each namespace's finished runs. It sums what attempts have reported, so it
@@ -26,9 +30,9 @@ public final class StoredOutput {
   private record Period(long firstMs, long lastMs, long bytes) {}
 
   /** Each namespace's periods, oldest first unless the clock was set back. */
-  private final SortedMap<String, ArrayDeque<Period>> periods = new TreeMap<>();
+  private ByName<List<Period>> periods = ByName.empty();
 
-  private final SortedMap<String, Long> totals = new TreeMap<>();
+  private ByName<Long> totals = ByName.empty();
   private SortedMap<String, Long> retained = new TreeMap<>();
   private long expiredUntilMs;
 
@@ -82,23 +86,35 @@ public final class StoredOutput {
     return totals.getOrDefault(namespace, 0L);
   }
 
-  Set<String> namespaces() {
-    return totals.keySet();
+  Stream<String> namespaces() {
+    return totals.names();
+  }
+
+  /** A copy that can be read without the lock. Takes constant time, and needs the lock. */
+  public StoredOutput frozen() {
+    StoredOutput copy = new StoredOutput();
+    copy.periods = periods;
+    copy.totals = totals;
+    copy.retained = retained;
+    copy.expiredUntilMs = expiredUntilMs;
+    return copy;
   }
 
   void add(String namespace, long endedMs, long bytes) {
-    ArrayDeque<Period> own = periods.computeIfAbsent(namespace, _ -> new ArrayDeque<>());
+    List<Period> own = periods.getOrDefault(namespace, List.of());
     if (own.isEmpty() || Math.abs(endedMs - own.getLast().firstMs()) >= PERIOD_MS) {
-      own.add(new Period(endedMs, endedMs, bytes));
+      own = SharedList.grown(own, new Period(endedMs, endedMs, bytes));
     } else {
-      Period last = own.removeLast();
-      own.add(
+      Period last = own.getLast();
+      var longer =
           new Period(
               Math.min(last.firstMs(), endedMs),
               Math.max(last.lastMs(), endedMs),
-              last.bytes() + bytes));
+              last.bytes() + bytes);
+      own = SharedList.replaced(own, own.size() - 1, longer);
     }
-    totals.merge(namespace, bytes, Long::sum);
+    periods = periods.with(namespace, own);
+    totals = ByName.counted(totals, namespace, bytes);
   }
 
   /** The last expiry that was applied. */
@@ -111,7 +127,8 @@ public final class StoredOutput {
    * least the previous expiry time (initially 0).
    */
   public long expiredUntilMs(long beforeMs) {
-    return periods.values().stream()
+    return periods
+        .values()
         .flatMap(own -> own.stream().filter(period -> period.lastMs() < beforeMs))
         .mapToLong(Period::lastMs)
         .reduce(expiredUntilMs, Math::max);
@@ -120,7 +137,7 @@ public final class StoredOutput {
   /** Each namespace's earliest run end that still counts after an expiry at {@code untilMs}. */
   public Map<String, Long> countedFromMs(long untilMs) {
     Map<String, Long> starts = new TreeMap<>();
-    periods.forEach(
+    forEach(
         (namespace, own) ->
             own.stream()
                 .filter(period -> period.lastMs() > untilMs)
@@ -129,19 +146,30 @@ public final class StoredOutput {
   }
 
   public void expire(Expiry expiry) {
-    periods.values().forEach(own -> own.removeIf(period -> period.lastMs() <= expiry.untilMs()));
-    periods.values().removeIf(ArrayDeque::isEmpty);
+    forEach(
+        (namespace, own) ->
+            put(
+                namespace,
+                own.stream().filter(period -> period.lastMs() > expiry.untilMs()).toList()));
     recount(expiry);
+  }
+
+  private void forEach(BiConsumer<String, List<Period>> action) {
+    periods.entries().forEach(each -> action.accept(each.getKey(), each.getValue()));
+  }
+
+  private void put(String namespace, List<Period> own) {
+    periods = periods.with(namespace, own.isEmpty() ? null : SharedList.copyOf(own));
   }
 
   private void recount(Expiry expiry) {
     expiredUntilMs = expiry.untilMs();
     retained = expiry.retained();
-    totals.clear();
-    totals.putAll(retained);
-    periods.forEach(
+    totals = ByName.<Long>empty().with(retained, List.of());
+    forEach(
         (namespace, own) ->
-            totals.merge(namespace, own.stream().mapToLong(Period::bytes).sum(), Long::sum));
+            totals =
+                ByName.counted(totals, namespace, own.stream().mapToLong(Period::bytes).sum()));
   }
 
   public boolean wasUsed() {
@@ -150,7 +178,7 @@ public final class StoredOutput {
 
   public void write(ByteWriter out) {
     expiry().write(out);
-    periods.forEach(
+    forEach(
         (namespace, own) -> {
           out.string(namespace).varint(own.size());
           own.forEach(
@@ -161,10 +189,12 @@ public final class StoredOutput {
   public void read(ByteReader in) {
     Expiry last = Expiry.read(in);
     while (in.remaining() > 0) {
-      ArrayDeque<Period> own = periods.computeIfAbsent(in.string(), _ -> new ArrayDeque<>());
+      String namespace = in.string();
+      List<Period> own = new ArrayList<>();
       for (int count = in.count(in.remaining()); count > 0; count--) {
         own.add(new Period(in.varint(), in.varint(), in.varint()));
       }
+      put(namespace, own);
     }
     recount(last);
   }

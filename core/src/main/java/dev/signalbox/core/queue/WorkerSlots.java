@@ -87,7 +87,7 @@ public final class WorkerSlots {
 
   /** Whether the worker is registered with exactly these slots and labels. */
   public boolean offers(int count, List<String> given) {
-    return slots == count && labels.equals(all(given));
+    return slots == count && labels.equals(labelsOf(id, given));
   }
 
   public int free() {
@@ -111,10 +111,11 @@ public final class WorkerSlots {
 
   void offer(int count, List<String> given) {
     slots = count;
-    labels = all(given);
+    labels = labelsOf(id, given);
   }
 
-  private SortedSet<String> all(List<String> given) {
+  /** The given labels and the implicit ones. */
+  public static SortedSet<String> labelsOf(WorkerId id, List<String> given) {
     TreeSet<String> all = new TreeSet<>(given);
     all.addAll(Labels.of(id));
     return Collections.unmodifiableSortedSet(all);

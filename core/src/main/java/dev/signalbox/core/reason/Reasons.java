@@ -2,10 +2,12 @@ package dev.signalbox.core.reason;
 
 import dev.signalbox.core.dataset.trigger.DatasetWaits;
 import dev.signalbox.core.dataset.trigger.RunStarts;
+import dev.signalbox.core.dataset.trigger.TriggerView;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.expression.ExpressionException;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.machine.StateLock;
 import dev.signalbox.core.queue.Claim;
 import dev.signalbox.core.queue.Pools;
 import dev.signalbox.core.queue.Requirements;
@@ -14,6 +16,7 @@ import dev.signalbox.core.queue.RunQueue;
 import dev.signalbox.core.queue.Shortages;
 import dev.signalbox.core.queue.WorkerSlots;
 import dev.signalbox.core.run.Adoption;
+import dev.signalbox.core.run.FrozenRuns;
 import dev.signalbox.core.run.Requeue;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
@@ -32,11 +35,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Explains what a live run is waiting for. */
+/**
+ * Explains what a live run is waiting for. A run is immutable, so only the lookups of limits and
+ * datasets take the state's lock, one at a time.
+ */
 public final class Reasons {
   /** The maximum number of names that one message lists. */
   private static final int NAMES_MAX = 5;
@@ -44,32 +52,49 @@ public final class Reasons {
   private final State state;
   private final Run run;
   private final Predicate<String> visible;
+  private final StateLock lock;
+  private final Runnable checkpoint;
   private final List<Reason> reasons = new ArrayList<>();
   private final Shortages shortages;
-  private final Map<Requirements, Optional<String>> resources = new TreeMap<>();
+  private final Map<Requirements, Optional<String>> limits = new TreeMap<>();
   private final Map<Requirements, Optional<String>> missingWorkers = new TreeMap<>();
   private String slot = "";
 
-  private Reasons(State state, Run run, Predicate<String> visible) {
+  private Reasons(
+      State state, Run run, Predicate<String> visible, StateLock lock, Runnable checkpoint) {
+    this.lock = lock;
+    this.checkpoint = checkpoint;
     this.visible = visible;
     this.state = state;
     this.run = run;
     this.shortages = new Shortages(state.readyQueues());
   }
 
-  /** The texts name another job's runs only if {@code visible} accepts that job's name. */
+  /** For the thread that applies commands. */
   public static List<Reason> of(State state, Run run, Predicate<String> visible) {
-    Reasons reasons = new Reasons(state, run, visible);
+    return of(state, run, visible, Supplier::get, () -> {});
+  }
+
+  /**
+   * The texts name another job's runs only if {@code visible} accepts that job's name. Long loops
+   * call {@code checkpoint}, never under the lock.
+   */
+  public static List<Reason> of(
+      State state, Run run, Predicate<String> visible, StateLock lock, Runnable checkpoint) {
+    Reasons reasons = new Reasons(state, run, visible, lock, checkpoint);
     if (run.stop().requested()) {
       reasons.add("", "is being stopped: " + run.message());
     } else if (run.isLate()) {
       reasons.add("", run.message());
     }
-    RunStarts.changes(state, run).ifPresent(text -> reasons.add("", "is outdated: " + text));
+    reasons
+        .datasets(view -> RunStarts.changes(view, run))
+        .ifPresent(text -> reasons.add("", "is outdated: " + text));
     if (run.state() == RunState.QUEUED) {
       reasons.queued();
     } else {
       for (int task = 0; task < run.tasks().size(); task++) {
+        checkpoint.run();
         reasons.task(task);
       }
     }
@@ -84,6 +109,11 @@ public final class Reasons {
     return BackfillDecisions.waitsFor(state, backfill, visible);
   }
 
+  /** Every question about datasets passes here. */
+  private Optional<String> datasets(Function<TriggerView, Optional<String>> question) {
+    return lock.hold(() -> question.apply(state));
+  }
+
   private void add(String task, String text) {
     reasons.add(new Reason(task, text, 0, false));
   }
@@ -95,8 +125,9 @@ public final class Reasons {
   private void queued() {
     String job = run.spec().name();
     String name = run.spec().queue();
-    Optional<RunQueue> queue = state.queue(name).filter(q -> q.concurrency() > 0);
-    Optional<String> inputs = RunStarts.describe(state, run, visible);
+    var now = lock.hold(() -> Map.entry(state.queue(name), state.frozenRuns()));
+    Optional<RunQueue> queue = now.getKey().filter(q -> q.concurrency() > 0);
+    Optional<String> inputs = datasets(view -> RunStarts.describe(view, run, visible));
     if (inputs.isPresent()) {
       add("", inputs.get());
     } else if (state.held(run)) {
@@ -110,7 +141,7 @@ public final class Reasons {
               + name
               + " --concurrency N");
     } else if (queue.get().free() == 0) {
-      String by = names(inQueue(name, RunState.RUNNING));
+      String by = names(runningIn(queue.get(), now.getValue()));
       add(
           "",
           "its queue "
@@ -120,11 +151,16 @@ public final class Reasons {
               + " running: "
               + by);
     } else {
-      Optional<RunGroup> group = state.readyQueues().group(run.submission()).filter(RunGroup::full);
+
       add(
           "",
-          group
-              .map(this::full)
+          lock.hold(
+                  () ->
+                      state
+                          .readyQueues()
+                          .group(run.submission())
+                          .filter(RunGroup::full)
+                          .map(this::full))
               .or(
                   () ->
                       IntStream.range(0, run.tasks().size())
@@ -148,9 +184,10 @@ public final class Reasons {
             key.isEmpty() ? "" : " and key " + Quoting.quote(key));
   }
 
-  private Stream<String> inQueue(String queue, RunState now) {
-    return state.runs().values().stream()
-        .filter(other -> other.state() == now && other.spec().queue().equals(queue))
+  private Stream<String> runningIn(RunQueue queue, FrozenRuns runs) {
+    return runs.started().stream()
+        .filter(other -> other.spec().queue().equals(queue.name()))
+        .limit(queue.running())
         .map(
             other ->
                 visible.test(other.spec().name())
@@ -162,7 +199,7 @@ public final class Reasons {
   /** Explains why ready tasks have no slot. The text is the same for all, so it is cached. */
   private String slot() {
     if (slot.isEmpty()) {
-      slot = findSlot();
+      slot = lock.hold(this::findSlot);
     }
     return slot;
   }
@@ -217,11 +254,20 @@ public final class Reasons {
 
   /** Describes the quota, pool or other limit that blocks the task. */
   private Optional<String> limit(int task) {
+    return limits.computeIfAbsent(
+        Requirements.of(run, task),
+        _ -> {
+          checkpoint.run();
+          return lock.hold(() -> findLimit(task));
+        });
+  }
+
+  private Optional<String> findLimit(int task) {
     return shortages
         .overQuota(run, task)
         .or(() -> state.readyQueues().quotas().lacksForTask(run, task).map("waits for "::concat))
         .or(() -> claim(task, false))
-        .or(() -> resources.computeIfAbsent(Requirements.of(run, task), _ -> resources(task)))
+        .or(() -> resources(task))
         .or(() -> claim(task, true));
   }
 
@@ -285,7 +331,7 @@ public final class Reasons {
   private String pool(Claim claim) {
     Pools pools = state.readyQueues().pools();
     String advice = "; run: signalbox pool set " + claim.name() + " --slots N";
-    if (!pools.sizes().containsKey(claim.name())) {
+    if (!pools.sizes().has(claim.name())) {
       return "its pool " + claim.name() + " does not exist" + advice;
     }
     if (pools.hasRoom(claim)) {
@@ -305,8 +351,9 @@ public final class Reasons {
       case Action.Probe probe ->
           "waits for %s; %s checks every %s and writes the results to the task's log"
               .formatted(wait.subject(), worker, Spans.text(probe.everyMs()));
-      default ->
-          DatasetWaits.describe(state, run, task, visible).orElse("waits for " + wait.subject());
+      case Action.DatasetWait _, Action.Delay _ ->
+          datasets(view -> DatasetWaits.describe(view, run, task, visible))
+              .orElse("waits for " + wait.subject());
     };
   }
 
@@ -315,7 +362,7 @@ public final class Reasons {
     String worker = "worker " + run.liveAttempt(task).worker();
     Optional<Run> awaited =
         spec.action() instanceof Action.AwaitedJob
-            ? SeparateRuns.awaited(state, run, task)
+            ? lock.hold(() -> SeparateRuns.awaited(state, run, task))
             : Optional.empty();
     if (awaited.isPresent()) {
       RunId other = awaited.get().id();

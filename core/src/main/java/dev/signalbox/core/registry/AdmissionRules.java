@@ -42,6 +42,11 @@ public class AdmissionRules {
     return true;
   }
 
+  /** Whether deleting a queue is rejected while a registered job or a backfill names it. */
+  public boolean guardsNamedQueues() {
+    return true;
+  }
+
   /** Whether renaming a task is rejected while a live run uses its stored values. */
   public boolean guardsRenamedState() {
     return true;

@@ -35,7 +35,8 @@ public final class JobRegistry implements JobLookup {
   public static final JobRegistry NONE =
       new JobRegistry(
           ByName.empty(),
-          new Indexes(ByName.empty(), Links.NONE, Links.NONE, Links.NONE, 0),
+          new Indexes(
+              ByName.empty(), Links.NONE, Links.NONE, Links.NONE, Links.NONE, Links.NONE, 0),
           new TreeMap<>(),
           DatasetGraph.NONE,
           0);
@@ -55,18 +56,29 @@ public final class JobRegistry implements JobLookup {
    * @param needs the upstream jobs that each job waits for
    * @param runs the jobs that each job's tasks call
    * @param events the event that starts each job
+   * @param queues the queue of each job, except for the default queue
+   * @param pools the pools of each job
    * @param scheduled the number of unpaused jobs with a schedule or a freshness limit
    */
   private record Indexes(
-      ByName<Boolean> paused, Links needs, Links runs, Links events, int scheduled) {
+      ByName<Boolean> paused,
+      Links needs,
+      Links runs,
+      Links events,
+      Links queues,
+      Links pools,
+      int scheduled) {
     /** Null stands for a job that is not registered. */
     Indexes with(String name, @Nullable RegisteredJob before, @Nullable RegisteredJob job) {
       Schedule schedule = job == null ? Schedule.NONE : job.schedule();
+      String queue = job == null ? JobSpec.QUEUE_DEFAULT : job.packed().queue();
       return new Indexes(
           paused.with(name, (job != null && job.paused()) ? true : null),
           needs.with(name, job == null ? List.of() : upstreamOf(job)),
           runs.with(name, job == null ? List.of() : job.packed().nestedJobs()),
           events.with(name, schedule.on().isNone() ? List.of() : List.of(schedule.on().event())),
+          queues.with(name, queue.equals(JobSpec.QUEUE_DEFAULT) ? List.of() : List.of(queue)),
+          pools.with(name, job == null ? List.of() : job.packed().pools()),
           scheduled + (isScheduled(job) ? 1 : 0) - (isScheduled(before) ? 1 : 0));
     }
 
@@ -164,6 +176,15 @@ public final class JobRegistry implements JobLookup {
   /** The jobs that wait for upstream jobs. */
   public Stream<String> followers() {
     return indexes.needs().sources();
+  }
+
+  /** The jobs that run in this queue, which is not the default one. */
+  public Stream<String> inQueue(String queue) {
+    return indexes.queues().to(queue).stream();
+  }
+
+  public Stream<String> usingPool(String pool) {
+    return indexes.pools().to(pool).stream();
   }
 
   /** The jobs that the event triggers. */

@@ -2,10 +2,12 @@ package dev.signalbox.core.registry;
 
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
+import dev.signalbox.core.collect.ByName;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.run.Run;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The last success of each registered job. It is replicated instead of derived from the run
@@ -13,7 +15,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
  * decision depends on it. Any thread may read it.
  */
 public final class JobResults {
-  private final ConcurrentSkipListMap<String, JobResult> byJob = new ConcurrentSkipListMap<>();
+  private volatile ByName<JobResult> byJob = ByName.empty();
 
   public JobResult of(String job) {
     return byJob.getOrDefault(job, JobResult.NONE);
@@ -27,7 +29,7 @@ public final class JobResults {
         || state.jobs().get(job).isEmpty()) {
       return;
     }
-    byJob.put(
+    put(
         job,
         switch (run.state()) {
           case QUEUED, RUNNING -> of(job).attempted(run.createdMs());
@@ -38,29 +40,39 @@ public final class JobResults {
   }
 
   public void copy(String from, String to) {
-    Optional.ofNullable(byJob.get(from)).ifPresent(result -> byJob.put(to, result));
+    Optional.ofNullable(byJob.get(from)).ifPresent(result -> put(to, result));
   }
 
   public void remove(String job) {
-    byJob.remove(job);
+    put(job, null);
   }
 
   public boolean isEmpty() {
     return byJob.isEmpty();
   }
 
-  public void write(ByteWriter out) {
-    byJob.forEach(
-        (job, result) ->
-            out.string(job)
-                .zigzag(result.succeededMs())
-                .zigzag(result.attemptedMs())
-                .varint(result.failures()));
+  private void put(String job, @Nullable JobResult result) {
+    byJob = byJob.with(job, result);
+  }
+
+  /** Captures the results for a snapshot in constant time. */
+  public Consumer<ByteWriter> writer() {
+    ByName<JobResult> all = byJob;
+    return out ->
+        all.entries()
+            .forEach(
+                each -> {
+                  JobResult result = each.getValue();
+                  out.string(each.getKey())
+                      .zigzag(result.succeededMs())
+                      .zigzag(result.attemptedMs())
+                      .varint(result.failures());
+                });
   }
 
   public void read(ByteReader in) {
     while (in.remaining() > 0) {
-      byJob.put(in.string(), new JobResult(in.zigzag(), in.zigzag(), in.varint()));
+      put(in.string(), new JobResult(in.zigzag(), in.zigzag(), in.varint()));
     }
   }
 }

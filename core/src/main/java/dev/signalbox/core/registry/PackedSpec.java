@@ -17,6 +17,8 @@ import java.util.List;
 final class PackedSpec {
   private final String name;
   private final List<String> nestedJobs;
+  private final String queue;
+  private final List<String> pools;
   private final RunLimits limits;
   private final List<DatasetEdge> edges;
   private final JobRules rules;
@@ -29,6 +31,8 @@ final class PackedSpec {
     SpecCodec.write(spec.withAssets(Assets.NONE), out);
     name = spec.name();
     nestedJobs = spec.nestedJobs();
+    queue = spec.queue().intern();
+    pools = spec.pools();
     edges = DatasetEdge.of(spec);
     limits = spec.limits().isNone() ? RunLimits.NONE : spec.limits();
     rules = spec.rules();
@@ -43,6 +47,14 @@ final class PackedSpec {
 
   List<String> nestedJobs() {
     return nestedJobs;
+  }
+
+  String queue() {
+    return queue;
+  }
+
+  List<String> pools() {
+    return pools;
   }
 
   List<DatasetEdge> edges() {

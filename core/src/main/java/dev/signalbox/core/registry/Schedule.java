@@ -166,6 +166,16 @@ public record Schedule(
     return cron.equals(other.cron) && everyMs == other.everyMs && timezone.equals(other.timezone);
   }
 
+  /** Whether both have the same scheduled times, whatever their windows and dependencies. */
+  public boolean hasTimesOf(Schedule other) {
+    return hasRulesOf(other)
+        && startMs == other.startMs
+        && endMs == other.endMs
+        && dst == other.dst
+        && except.equals(other.except)
+        && calendar.equals(other.calendar);
+  }
+
   public Schedule withDst(Dst other) {
     return with(copy -> copy.dst = other);
   }

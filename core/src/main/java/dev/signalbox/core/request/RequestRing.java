@@ -7,17 +7,28 @@ import java.util.function.Consumer;
 /**
  * A ring buffer of request ids in time order, with a hash table for lookup. There may be millions,
  * so each id takes five longs, a reference and two table slots instead of an object.
+ *
+ * <p>The ring consists of chunks. Each pass around it fills new ones, so no entry is overwritten,
+ * and a {@link #copy} can share them.
  */
 public final class RequestRing {
   private static final int LONGS = 5;
 
+  private static final int CHUNK_ENTRIES = 64;
+
+  private static final class Chunk {
+    private final long[] longs = new long[CHUNK_ENTRIES * LONGS];
+
+    // The namespace that each entry is charged to.
+    private final String[] owners = new String[CHUNK_ENTRIES];
+  }
+
   private final long rememberedMs;
-  private long[] ring = new long[16 * LONGS];
+  private Chunk[] ring = new Chunk[2];
 
   // A hash table with linear probing. Each slot holds a ring position plus 1, or 0 if empty.
-  private int[] table = new int[32];
-  // The namespace that each position is charged to.
-  private String[] owners = new String[16];
+  private int[] table = new int[2 * capacity()];
+
   private int first;
   private int size;
 
@@ -38,35 +49,40 @@ public final class RequestRing {
 
   /** Appends the newest entry. Lookups then find it instead of an older entry with the same id. */
   public void add(Requests.Entry entry) {
-    if (size * LONGS == ring.length) {
+    if (size + CHUNK_ENTRIES > capacity()) {
       grow();
     }
-    int place = (first + size) & (ring.length / LONGS - 1);
-    int at = place * LONGS;
-    ring[at] = entry.high();
-    ring[at + 1] = entry.low();
-    ring[at + 2] = entry.run().value();
-    ring[at + 3] = entry.bodyHash();
-    ring[at + 4] = entry.timeMs();
-    owners[place] = entry.owner();
+    int place = (first + size) & (capacity() - 1);
+    int index = place % CHUNK_ENTRIES;
+    if (index == 0) {
+      ring[place / CHUNK_ENTRIES] = new Chunk();
+    }
+    Chunk chunk = ring[place / CHUNK_ENTRIES];
+    int at = index * LONGS;
+    chunk.longs[at] = entry.high();
+    chunk.longs[at + 1] = entry.low();
+    chunk.longs[at + 2] = entry.run().value();
+    chunk.longs[at + 3] = entry.bodyHash();
+    chunk.longs[at + 4] = entry.timeMs();
+    chunk.owners[index] = entry.owner();
     table[slot(entry.high(), entry.low())] = place + 1;
     size++;
   }
 
   boolean anyOld(long nowMs) {
-    return size > 0 && ring[first * LONGS + 4] + rememberedMs <= nowMs;
+    return size > 0 && field(first, 4) + rememberedMs <= nowMs;
   }
 
   /** Removes the expired ids, and passes the namespace of each to {@code owner}. */
   void forgetOld(long nowMs, Consumer<String> owner) {
     while (anyOld(nowMs)) {
-      owner.accept(owners[first]);
-      int slot = slot(ring[first * LONGS], ring[first * LONGS + 1]);
+      owner.accept(owner(first));
+      int slot = slot(field(first, 0), field(first, 1));
       // Keep the slot if it points to a newer entry with the same id.
       if (table[slot] == first + 1) {
         clear(slot);
       }
-      first = (first + 1) & (ring.length / LONGS - 1);
+      first = (first + 1) & (capacity() - 1);
       size--;
     }
   }
@@ -75,7 +91,7 @@ public final class RequestRing {
   public RequestRing copy() {
     RequestRing copy = new RequestRing(rememberedMs);
     copy.ring = ring.clone();
-    copy.owners = owners.clone();
+
     copy.first = first;
     copy.size = size;
     return copy;
@@ -83,22 +99,33 @@ public final class RequestRing {
 
   /** The n-th oldest entry, counted from 0. */
   public Requests.Entry get(int n) {
-    return entry((first + n) & (ring.length / LONGS - 1));
+    return entry((first + n) & (capacity() - 1));
+  }
+
+  private int capacity() {
+    return ring.length * CHUNK_ENTRIES;
+  }
+
+  private long field(int place, int number) {
+    return ring[place / CHUNK_ENTRIES].longs[place % CHUNK_ENTRIES * LONGS + number];
+  }
+
+  private String owner(int place) {
+    return ring[place / CHUNK_ENTRIES].owners[place % CHUNK_ENTRIES];
   }
 
   private Requests.Entry entry(int place) {
-    int at = place * LONGS;
-    RunId run = new RunId(ring[at + 2]);
+    RunId run = new RunId(field(place, 2));
     return new Requests.Entry(
-        ring[at], ring[at + 1], run, ring[at + 3], ring[at + 4], owners[place]);
+        field(place, 0), field(place, 1), run, field(place, 3), field(place, 4), owner(place));
   }
 
   /** The table slot that holds the id, or the empty slot where it would be inserted. */
   private int slot(long high, long low) {
     int slot = (int) high & (table.length - 1);
     while (table[slot] != 0) {
-      int at = (table[slot] - 1) * LONGS;
-      if (ring[at] == high && ring[at + 1] == low) {
+      int place = table[slot] - 1;
+      if (field(place, 0) == high && field(place, 1) == low) {
         break;
       }
       slot = (slot + 1) & (table.length - 1);
@@ -111,7 +138,7 @@ public final class RequestRing {
     int mask = table.length - 1;
     int gap = slot;
     for (int next = (gap + 1) & mask; table[next] != 0; next = (next + 1) & mask) {
-      int home = (int) ring[(table[next] - 1) * LONGS] & mask;
+      int home = (int) field(table[next] - 1, 0) & mask;
       if (((next - home) & mask) >= ((next - gap) & mask)) {
         table[gap] = table[next];
         gap = next;
@@ -121,13 +148,8 @@ public final class RequestRing {
   }
 
   private void grow() {
-    RequestRing old = new RequestRing(rememberedMs);
-    old.ring = ring;
-    old.owners = owners;
-    old.first = first;
-    old.size = size;
-    ring = new long[ring.length * 2];
-    owners = new String[owners.length * 2];
+    RequestRing old = copy();
+    ring = new Chunk[ring.length * 2];
     table = new int[table.length * 2];
     first = 0;
     size = 0;

@@ -40,7 +40,7 @@ public final class BackfillDecisions {
     if (state.backfills().ofRequest(order.requestId()).isPresent()) {
       return step.accepted();
     }
-    Optional<Decision.Rejected> rejection = rejection(state, order, 0);
+    Optional<Decision.Rejected> rejection = rejection(state, order, 0, state.runsOf(order.job()));
     if (rejection.isPresent()) {
       return rejection.get();
     }
@@ -50,20 +50,24 @@ public final class BackfillDecisions {
     return step.accepted();
   }
 
-  /** Why one of these backfills cannot start, so that a request can start all of them or none. */
+  /**
+   * Why one of these backfills cannot start, so that a request can start all of them or none. Needs
+   * no lock. Each command is checked again when it is applied.
+   */
   public static Optional<Decision.Rejected> rejection(
       ScheduleView state, List<BackfillOrder> orders) {
     List<BackfillOrder> added =
         orders.stream()
             .filter(order -> state.backfills().ofRequest(order.requestId()).isEmpty())
             .toList();
+    List<Run> runs = state.frozenRuns().all();
     return added.stream()
-        .flatMap(order -> rejection(state, order, added.size() - 1).stream())
+        .flatMap(order -> rejection(state, order, added.size() - 1, runs).stream())
         .findFirst();
   }
 
   private static Optional<Decision.Rejected> rejection(
-      ScheduleView state, BackfillOrder order, int others) {
+      ScheduleView state, BackfillOrder order, int others, List<Run> runs) {
     Optional<RegisteredJob> job = state.jobs().get(order.job());
     if (job.isEmpty()) {
       return Optional.of(new Decision.Rejected(Reason.UNKNOWN_JOB, order.job()));
@@ -78,7 +82,7 @@ public final class BackfillDecisions {
         .map(other -> new Decision.Rejected(Reason.BACKFILL_OVERLAPS, other.id()))
         .or(
             () ->
-                liveRun(state, order)
+                liveRun(runs, order)
                     .map(live -> new Decision.Rejected(Reason.TICK_LIVE, live.id().toString())))
         .or(
             () ->
@@ -107,13 +111,13 @@ public final class BackfillDecisions {
   }
 
   /** A live run for one of the backfill's scheduled times, however it was started. */
-  private static Optional<Run> liveRun(ScheduleView state, BackfillOrder order) {
+  private static Optional<Run> liveRun(List<Run> runs, BackfillOrder order) {
     TreeSet<String> times = new TreeSet<>();
     for (int i = 0; i < order.ticks().size(); i++) {
       times.add(order.ticks().get(i).text() + " " + order.key(i));
     }
-    return state.runsOf(order.job()).stream()
-        .filter(_ -> !order.repairs())
+    return runs.stream()
+        .filter(run -> !order.repairs() && run.spec().name().equals(order.job()))
         .filter(
             run ->
                 times.contains(

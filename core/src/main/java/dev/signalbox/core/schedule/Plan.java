@@ -93,6 +93,14 @@ public record Plan(
     return ticks.getFirst().timeMs() + delayMs();
   }
 
+  /** The first undecided scheduled time: {@link #NEVER} without one, and 0 if not yet computed. */
+  public long firstTickMs() {
+    if (paused) {
+      return NEVER;
+    }
+    return ticks.isEmpty() ? (needsTicks() ? 0 : NEVER) : ticks.getFirst().timeMs();
+  }
+
   /** For how long the next scheduled run has been due; 0 if it is not due. */
   public long overdueMs(long clockMs) {
     return paused || ticks.isEmpty() ? 0 : Math.max(0, clockMs - Math.max(dueMs(), resumedMs));

@@ -1,6 +1,7 @@
 package dev.signalbox.core.schedule;
 
 import dev.signalbox.core.collect.ByName;
+import dev.signalbox.core.collect.SortedTree;
 import dev.signalbox.core.collect.TreeMaps;
 import dev.signalbox.core.registry.DatasetGraph;
 import dev.signalbox.core.registry.RegisteredJob;
@@ -8,6 +9,7 @@ import dev.signalbox.core.registry.Schedule;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,9 +35,13 @@ public final class Plans {
     }
   }
 
+  private static final Comparator<Plan> BY_TICK =
+      Comparator.comparingLong(Plan::firstTickMs).thenComparing(Plan::job);
+
   private static final TreeSet<String> NO_DEPENDENTS = new TreeSet<>();
 
   private ByName<Plan> plans = ByName.empty();
+  private SortedTree<Plan> byTick = SortedTree.empty(BY_TICK);
   private final TreeMap<Due, Plan> due = new TreeMap<>();
   private final TreeSet<String> needsTicks = new TreeSet<>();
 
@@ -76,9 +82,9 @@ public final class Plans {
     return plans;
   }
 
-  /** A page of the plans whose job names follow this one. */
-  public List<Plan> after(String job, int countMax) {
-    return plans.after(job).stream().limit(countMax).toList();
+  /** Like {@link #frozen}, in the order of {@link Plan#firstTickMs}. */
+  public SortedTree<Plan> frozenByTick() {
+    return byTick;
   }
 
   /** When the next scheduled run is due, by the wall clock. */
@@ -203,6 +209,7 @@ public final class Plans {
     Plan before = plans.get(job);
     if (before != null) {
       plans = plans.with(job, null);
+      byTick = byTick.without(before);
       delist(before);
       relistFollowers(job);
     }
@@ -268,6 +275,9 @@ public final class Plans {
     Map<String, Plan> byJob = new TreeMap<>();
     TreeMaps.putAll(byJob, all.stream().map(plan -> Map.entry(plan.job(), plan)).toList());
     plans = plans.with(byJob, List.of());
+    byTick =
+        byTick.withSorted(
+            all.stream().sorted(Comparator.comparingLong(Plan::firstTickMs)).toList());
     List<Map.Entry<Due, Plan>> coming = new ArrayList<>(all.size());
     for (Plan plan : all) {
       enlist(plan);
@@ -282,6 +292,11 @@ public final class Plans {
   private void put(Plan plan) {
     Plan before = plans.get(plan.job());
     plans = plans.with(plan.job(), plan);
+    byTick =
+        (before != null && before.firstTickMs() != plan.firstTickMs()
+                ? byTick.without(before)
+                : byTick)
+            .with(plan);
     if (before != null) {
       delist(before);
     }

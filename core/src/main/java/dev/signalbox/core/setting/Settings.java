@@ -1,12 +1,10 @@
 package dev.signalbox.core.setting;
 
-import java.util.Collections;
+import dev.signalbox.core.collect.ByName;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** The replicated settings. Immutable, so that any thread may read them. */
@@ -20,11 +18,11 @@ public final class Settings {
   public static final long RECORD_BYTES = 1_000;
 
   /** The settings by their kind's tag, and then by key. No inner map is empty. */
-  private final SortedMap<Integer, SortedMap<String, Setting>> records;
+  private final SortedMap<Integer, ByName<Setting>> records;
 
   private final long version;
 
-  private Settings(SortedMap<Integer, SortedMap<String, Setting>> records, long version) {
+  private Settings(SortedMap<Integer, ByName<Setting>> records, long version) {
     this.records = records;
     this.version = version;
   }
@@ -44,31 +42,39 @@ public final class Settings {
 
   /** Sorted by key. */
   public <T extends Setting> Stream<T> all(Setting.Kind<T> kind) {
-    return of(kind).values().stream().map(kind.type()::cast);
+    return of(kind).values().map(kind.type()::cast);
+  }
+
+  public <T extends Setting> Stream<T> after(Setting.Kind<T> kind, String key) {
+    return of(kind).after(key).stream().map(kind.type()::cast);
   }
 
   public List<Setting> all() {
-    return records.values().stream().flatMap(each -> each.values().stream()).toList();
+    return records.values().stream().flatMap(ByName::values).toList();
   }
 
   public int count(Setting.Kind<?> kind) {
     return of(kind).size();
   }
 
-  private SortedMap<String, Setting> of(Setting.Kind<?> kind) {
-    return records.getOrDefault(kind.tag(), Collections.emptySortedMap());
+  public boolean isEmpty() {
+    return records.isEmpty();
+  }
+
+  private ByName<Setting> of(Setting.Kind<?> kind) {
+    return records.getOrDefault(kind.tag(), ByName.empty());
   }
 
   /** Removes records, and then adds or replaces others. */
   public Settings changed(List<Setting> removed, List<Setting> added) {
-    SortedMap<Integer, SortedMap<String, Setting>> copied = new TreeMap<>();
-    Function<Setting, SortedMap<String, Setting>> copy =
-        each -> copied.computeIfAbsent(each.kind().tag(), _ -> new TreeMap<>(of(each.kind())));
-    removed.forEach(each -> copy.apply(each).remove(each.key()));
-    added.forEach(each -> copy.apply(each).put(each.key(), each));
-    SortedMap<Integer, SortedMap<String, Setting>> next = new TreeMap<>(records);
-    next.putAll(copied);
-    next.values().removeIf(Map::isEmpty);
+    SortedMap<Integer, ByName<Setting>> next = new TreeMap<>(records);
+    removed.forEach(
+        each -> next.computeIfPresent(each.kind().tag(), (_, own) -> own.with(each.key(), null)));
+    for (Setting each : added) {
+      int tag = each.kind().tag();
+      next.put(tag, next.getOrDefault(tag, ByName.empty()).with(each.key(), each));
+    }
+    next.values().removeIf(ByName::isEmpty);
     return new Settings(next, version);
   }
 }

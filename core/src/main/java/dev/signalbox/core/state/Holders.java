@@ -19,7 +19,10 @@ public final class Holders {
   private final String namespace;
   private final Map<String, Holder> byName = new TreeMap<>();
 
-  private Holders(String namespace) {
+  private final Runnable checkpoint;
+
+  private Holders(String namespace, Runnable checkpoint) {
+    this.checkpoint = checkpoint;
     this.namespace = namespace;
   }
 
@@ -27,8 +30,9 @@ public final class Holders {
    * What uses the namespace's memory, largest first. Omits request ids, which have no names, and
    * tokens, which only admins may list.
    */
-  public static List<Holder> of(State state, String namespace, StateKind kind) {
-    Holders found = new Holders(namespace);
+  public static List<Holder> of(
+      State state, String namespace, StateKind kind, Runnable checkpoint) {
+    Holders found = new Holders(namespace, checkpoint);
     long count = state.budget().count(namespace, kind);
     if (count > 0) {
       found.scan(state, kind, state.budget().bytes(namespace, kind) / count);
@@ -40,7 +44,7 @@ public final class Holders {
 
   private void scan(State state, StateKind kind, long meanBytes) {
     switch (kind) {
-      case RUNS -> state.runs().values().forEach(run -> add(run.spec().name(), RunSize.of(run)));
+      case RUNS -> state.frozenRuns().all().forEach(run -> add(run.spec().name(), RunSize.of(run)));
       case JOBS -> state.jobs().all().forEach(job -> add(job.name(), job.heapBytes()));
       case TASK_STATE ->
           state.taskStates().all().forEach(each -> add(each.key().job(), each.bytes()));
@@ -80,7 +84,7 @@ public final class Holders {
               .filter(queue -> !queue.name().equals(JobSpec.QUEUE_DEFAULT))
               .forEach(queue -> add(queue.name(), meanBytes));
       case POOLS ->
-          state.readyQueues().pools().sizes().keySet().forEach(pool -> add(pool, meanBytes));
+          state.readyQueues().pools().sizes().names().forEach(pool -> add(pool, meanBytes));
       case TOKENS, REQUEST_IDS -> {}
     }
   }
@@ -90,6 +94,7 @@ public final class Holders {
   }
 
   private void add(String owner, String name, long bytes, long count) {
+    checkpoint.run();
     if (FullName.namespace(owner).equals(namespace)) {
       byName.merge(
           name,

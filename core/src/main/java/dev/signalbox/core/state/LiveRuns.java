@@ -2,30 +2,38 @@ package dev.signalbox.core.state;
 
 import dev.signalbox.core.budget.StateBudget;
 import dev.signalbox.core.budget.StateKind;
+import dev.signalbox.core.collect.ByName;
+import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.queue.Quotas;
+import dev.signalbox.core.run.FrozenRuns;
 import dev.signalbox.core.run.RuleSet;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunEvent;
 import dev.signalbox.core.run.RunEvolution;
+import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.run.RunSize;
+import dev.signalbox.core.run.TaskRef;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** The live runs by number, and the accounting of their memory. Any thread may read the runs. */
 final class LiveRuns {
   private final ConcurrentSkipListMap<Long, Run> byNumber = new ConcurrentSkipListMap<>();
 
-  // Cached, because every submission checks the run limit.
-  private int count;
-
-  private final Map<String, TreeSet<Long>> byJob = new TreeMap<>();
+  private volatile FrozenRuns frozen = FrozenRuns.NONE;
+  private ByName<Long> perQueue = ByName.empty();
+  private final Index<String> byJob = new Index<>();
+  private final Index<String> byPool = new Index<>();
+  private final Index<TaskRef> byAwaitingTask = new Index<>();
   private final Quotas quotas;
   private final StateBudget budget;
   private final Supplier<RuleSet> rules;
@@ -40,19 +48,36 @@ final class LiveRuns {
     return Collections.unmodifiableNavigableMap(byNumber);
   }
 
-  /** Needs the state's lock. */
+  FrozenRuns frozen() {
+    return frozen;
+  }
+
+  /** Needs the state's lock, like the other lookups by an index. */
   List<Run> of(String job) {
-    return byJob.getOrDefault(job, new TreeSet<>()).stream().map(byNumber::get).toList();
+    return byJob.get(job).toList();
+  }
+
+  Stream<Run> using(String pool) {
+    return byPool.get(pool);
+  }
+
+  Optional<Run> awaitedBy(TaskRef task) {
+    return byAwaitingTask.get(task).findFirst();
+  }
+
+  boolean anyIn(String queue) {
+    return perQueue.has(queue);
   }
 
   int count() {
-    return count;
+    FrozenRuns now = frozen;
+    return now.queued().size() + now.started().size();
   }
 
   void add(Run run) {
     byNumber.put(run.id().value(), run);
-    byJob.computeIfAbsent(run.spec().name(), _ -> new TreeSet<>()).add(run.id().value());
-    count++;
+    frozen = frozen.with(run);
+    index(run, 1);
     quotas.runAdded(run);
     charge(run, RunSize.of(run), 1);
   }
@@ -72,12 +97,18 @@ final class LiveRuns {
     if (event instanceof RunEvent.AttemptEnded ended) {
       quotas.taskChanged(before, after, ended.task());
     }
+    if (event instanceof RunEvent.TasksExpanded) {
+      for (int changed : after.spec().tasks().differencesFrom(before.spec().tasks())) {
+        if (changed < before.tasks().size()) {
+          indexPool(before, changed, -1);
+        }
+        indexPool(after, changed, 1);
+      }
+    }
+    frozen = frozen.with(after);
     if (after.state().terminal()) {
       byNumber.remove(after.id().value());
-      byJob.computeIfPresent(
-          after.spec().name(),
-          (_, own) -> (own.remove(after.id().value()) && own.isEmpty()) ? null : own);
-      count--;
+      index(after, -1);
       quotas.runEnded(after, rules.get().limits());
       charge(after, -RunSize.of(after), -1);
     } else {
@@ -88,10 +119,49 @@ final class LiveRuns {
   /** Replaces the run without an event. */
   void replace(Run run) {
     Run before = Objects.requireNonNull(byNumber.put(run.id().value(), run));
+    frozen = frozen.with(run);
     charge(run, RunSize.of(run) - RunSize.of(before), 0);
+  }
+
+  private void index(Run run, int sign) {
+    byJob.count(run.spec().name(), run, sign);
+    perQueue = ByName.counted(perQueue, run.spec().queue(), sign);
+    TaskRef awaiting = RunMetadata.of(run).awaitedBy();
+    if (awaiting != null) {
+      byAwaitingTask.count(awaiting, run, sign);
+    }
+    for (int task = 0; task < run.tasks().size(); task++) {
+      indexPool(run, task, sign);
+    }
+  }
+
+  private void indexPool(Run run, int task, int sign) {
+    String pool = run.taskSpec(task).get(TaskOption.POOL).name();
+    if (!pool.isEmpty()) {
+      byPool.count(pool, run, sign);
+    }
   }
 
   private void charge(Run run, long bytes, int runs) {
     budget.charge(run.spec().name(), StateKind.RUNS, bytes, runs);
+  }
+
+  /** Counts how often each run has a key. */
+  private final class Index<K extends Comparable<K>> {
+    private final Map<K, SortedMap<Long, Integer>> counts = new TreeMap<>();
+
+    void count(K key, Run run, int sign) {
+      SortedMap<Long, Integer> own = counts.computeIfAbsent(key, _ -> new TreeMap<>());
+      own.merge(run.id().value(), sign, (a, b) -> a + b == 0 ? null : a + b);
+      if (own.isEmpty()) {
+        counts.remove(key);
+      }
+    }
+
+    /** Oldest first. */
+    Stream<Run> get(K key) {
+      return counts.getOrDefault(key, Collections.emptySortedMap()).keySet().stream()
+          .map(byNumber::get);
+    }
   }
 }

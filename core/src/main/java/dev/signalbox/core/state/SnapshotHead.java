@@ -9,8 +9,10 @@ import dev.signalbox.core.codec.TaggedFields;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.machine.LevelHistory;
+import dev.signalbox.core.note.RunNote;
 import dev.signalbox.core.queue.Capabilities;
 import dev.signalbox.core.queue.Capacity;
+import dev.signalbox.core.queue.Namespaces;
 import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.core.queue.QueueEvent;
 import dev.signalbox.core.queue.ReadyQueues;
@@ -18,15 +20,22 @@ import dev.signalbox.core.queue.RunQueue;
 import dev.signalbox.core.queue.WorkerPolicy;
 import dev.signalbox.core.queue.WorkerSlots;
 import dev.signalbox.core.run.WorkerId;
-import dev.signalbox.core.setting.Setting;
 import dev.signalbox.core.setting.SettingCodec;
+import dev.signalbox.core.setting.Settings;
 import dev.signalbox.core.setting.SettingsChanged;
+import dev.signalbox.core.taskstate.TaskStates;
 import dev.signalbox.core.validation.DefaultEngines;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.LongStream;
 
 /** The first block of a snapshot: its tagged fields, counters, queues and workers. */
 final class SnapshotHead {
@@ -108,7 +117,8 @@ final class SnapshotHead {
     }
   }
 
-  private static TaggedFields extensions(State state) {
+  /** The fields that are small, and are encoded at once. */
+  private static TaggedFields smallFields(State state) {
     TaggedFields fields = new TaggedFields().put(LEVELS, state.levels()::write);
     if (!state.readyQueues().policy().equals(WorkerPolicy.NONE)) {
       fields.put(POLICY, state.readyQueues().policy()::write);
@@ -117,40 +127,48 @@ final class SnapshotHead {
     if (!down.isEmpty()) {
       fields.put(SERVERS_DOWN, value -> value.strings(down, down.size()));
     }
-    List<Setting> auth = state.settings().all();
-    if (!auth.isEmpty()) {
-      fields.put(AUTH, value -> SettingCodec.write(auth, value));
-    }
     if (state.settings().version() > 0) {
       fields.put(SETTINGS_VERSION, value -> value.varint(state.settings().version()));
     }
-    if (!state.results().isEmpty()) {
-      fields.put(RESULTS, state.results()::write);
-    }
     if (!state.forwarded().isEmpty()) {
       fields.put(FORWARDED, state.forwarded()::write);
-    }
-    if (!state.readyQueues().pools().sizes().isEmpty()) {
-      fields.put(POOLS, state.readyQueues().pools()::write);
-    }
-    // Older feature levels store task state and run notes in this first block. From STATE_BUDGET on
-    // they can be large, so StateCodec writes them as separate blocks instead.
-    boolean inHead = !state.level().has(Feature.STATE_BUDGET);
-    if (inHead && !state.taskStates().isEmpty()) {
-      fields.put(TASK_STATES, state.taskStates()::write);
-    }
-    if (state.lineageOutbox().wasUsed()) {
-      fields.put(LINEAGE, state.lineageOutbox()::write);
-    }
-    if (state.readyQueues().quotas().stored().wasUsed()) {
-      fields.put(STORED_OUTPUT, state.readyQueues().quotas().stored()::write);
     }
     putWorkers(state, fields);
     if (!state.zones().isEmpty()) {
       fields.put(ZONES, state.zones()::write);
     }
+    return fields;
+  }
+
+  /** The fields that can be large. Each writer has an immutable value, and needs no lock. */
+  private static Map<TaggedFields.Field, Consumer<ByteWriter>> largeFields(State state) {
+    Map<TaggedFields.Field, Consumer<ByteWriter>> fields = new LinkedHashMap<>();
+    Settings settings = state.settings();
+    if (!settings.isEmpty()) {
+      fields.put(AUTH, out -> SettingCodec.write(settings.all(), out));
+    }
+    if (!state.results().isEmpty()) {
+      fields.put(RESULTS, state.results().writer());
+    }
+    if (!state.readyQueues().pools().sizes().isEmpty()) {
+      fields.put(POOLS, state.readyQueues().pools().writer());
+    }
+    if (state.lineageOutbox().wasUsed()) {
+      fields.put(LINEAGE, state.lineageOutbox().writer());
+    }
+    if (state.readyQueues().quotas().stored().wasUsed()) {
+      fields.put(STORED_OUTPUT, state.readyQueues().quotas().stored().frozen()::write);
+    }
+    // Older feature levels store task state and run notes in this first block. From STATE_BUDGET on
+    // they can be large, so StateCodec writes them as separate blocks instead.
+    boolean inHead = !state.level().has(Feature.STATE_BUDGET);
+    Collection<TaskStates.Stored> taskStates = state.taskStates().all();
+    if (inHead && !taskStates.isEmpty()) {
+      fields.put(TASK_STATES, out -> taskStates.forEach(each -> each.write(out)));
+    }
+    Iterable<RunNote> notes = state.notes().all();
     if (inHead && !state.notes().isEmpty()) {
-      fields.put(NOTES, state.notes()::write);
+      fields.put(NOTES, out -> notes.forEach(each -> each.write(out)));
     }
     return fields;
   }
@@ -175,37 +193,60 @@ final class SnapshotHead {
     }
   }
 
-  static byte[] write(State state, boolean extended) {
-    ByteWriter out = new ByteWriter(1024);
-    if (extended) {
-      extensions(state).write(out);
-    }
-    out.varint(state.index()).varint(state.timeMs());
-    out.varint(state.nextRun()).varint(state.nextFence());
-    out.varint(state.queues().size());
-    state.queues().forEach(queue -> out.string(queue.name()).varint(queue.concurrency()));
-    out.varint(state.workers().size());
-    state.workers().forEach(worker -> out.string(worker.id().value()).varint(worker.slots()));
-    List<WorkerSlots> labelled = state.workers().stream().filter(SnapshotHead::isLabelled).toList();
-    List<String> own = state.queues().stream().filter(RunQueue::own).map(RunQueue::name).toList();
-    boolean engines = !state.readyQueues().engines().equals(DefaultEngines.NONE);
-    boolean limits = engines || !own.isEmpty() || !state.readyQueues().namespaces().isPlain();
-    if (state.aheadMs() != 0 || !labelled.isEmpty() || limits) {
-      out.zigzag(state.aheadMs());
-    }
-    if (!labelled.isEmpty() || limits) {
-      out.varint(labelled.size());
-      for (WorkerSlots worker : labelled) {
-        out.string(worker.id().value()).strings(worker.labels(), worker.labels().size());
+  /** Needs the state's lock. The result does not, and encodes the large fields when it is asked. */
+  static Supplier<byte[]> capture(State state, boolean extended) {
+    TaggedFields small = smallFields(state);
+    var large = largeFields(state);
+    Consumer<ByteWriter> rest = positional(state);
+    return () -> {
+      ByteWriter out = new ByteWriter(1024);
+      if (extended) {
+        TaggedFields all = small.copy();
+        large.forEach(all::put);
+        all.write(out);
       }
-    }
-    if (limits) {
-      state.readyQueues().namespaces().write(out.strings(own, own.size()));
-    }
-    if (engines) {
-      state.readyQueues().engines().write(out);
-    }
-    return out.toByteArray();
+      rest.accept(out);
+      return out.toByteArray();
+    };
+  }
+
+  private static Consumer<ByteWriter> positional(State state) {
+    record Worker(String id, int slots, SortedSet<String> labels) {}
+    long[] counters = {state.index(), state.timeMs(), state.nextRun(), state.nextFence()};
+    long aheadMs = state.aheadMs();
+    Collection<RunQueue> queues = state.queues();
+    List<Worker> workers =
+        state.workers().stream()
+            .map(each -> new Worker(each.id().value(), each.slots(), each.labels()))
+            .toList();
+    Namespaces namespaces = state.readyQueues().namespaces().frozen();
+    DefaultEngines defaults = state.readyQueues().engines();
+    return out -> {
+      LongStream.of(counters).forEach(out::varint);
+      out.varint(queues.size());
+      queues.forEach(queue -> out.string(queue.name()).varint(queue.concurrency()));
+      out.varint(workers.size());
+      workers.forEach(worker -> out.string(worker.id()).varint(worker.slots()));
+      List<Worker> labelled =
+          workers.stream().filter(each -> isLabelled(each.id(), each.labels())).toList();
+      List<String> own = queues.stream().filter(RunQueue::own).map(RunQueue::name).toList();
+      boolean engines = !defaults.equals(DefaultEngines.NONE);
+      boolean limits = engines || !own.isEmpty() || !namespaces.isPlain();
+      if (aheadMs != 0 || !labelled.isEmpty() || limits) {
+        out.zigzag(aheadMs);
+      }
+      if (!labelled.isEmpty() || limits) {
+        out.varint(labelled.size());
+        labelled.forEach(
+            each -> out.string(each.id()).strings(each.labels(), each.labels().size()));
+      }
+      if (limits) {
+        namespaces.write(out.strings(own, own.size()));
+      }
+      if (engines) {
+        defaults.write(out);
+      }
+    };
   }
 
   static List<QueueEvent.QueueConfigured> read(ByteReader in, State state) {
@@ -250,7 +291,8 @@ final class SnapshotHead {
   }
 
   /** Whether the worker's labels differ from the defaults of a server's built-in worker. */
-  private static boolean isLabelled(WorkerSlots worker) {
-    return !worker.offers(worker.slots(), QueueCommand.RegisterWorker.SERVER);
+  private static boolean isLabelled(String id, Set<String> labels) {
+    return !labels.equals(
+        WorkerSlots.labelsOf(new WorkerId(id), QueueCommand.RegisterWorker.SERVER));
   }
 }

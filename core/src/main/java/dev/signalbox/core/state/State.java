@@ -48,6 +48,7 @@ import dev.signalbox.core.registry.RegistryEvent;
 import dev.signalbox.core.request.RequestEvent;
 import dev.signalbox.core.request.Requests;
 import dev.signalbox.core.run.Cause;
+import dev.signalbox.core.run.FrozenRuns;
 import dev.signalbox.core.run.RuleSet;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunEvent;
@@ -222,6 +223,31 @@ public final class State implements AttemptView, TriggerView, LineageView, Setti
   @Override
   public List<Run> runsOf(String job) {
     return runs.of(job);
+  }
+
+  @Override
+  public FrozenRuns frozenRuns() {
+    return runs.frozen();
+  }
+
+  @Override
+  public Optional<Run> awaitedBy(TaskRef task) {
+    return runs.awaitedBy(task);
+  }
+
+  @Override
+  public boolean hasRunsIn(String queue) {
+    return runs.anyIn(queue);
+  }
+
+  @Override
+  public Stream<Run> runsUsing(String pool) {
+    return runs.using(pool);
+  }
+
+  @Override
+  public boolean hasBackfillIn(String queue) {
+    return backfills.live().stream().anyMatch(each -> each.order().queue().equals(queue));
   }
 
   @Override

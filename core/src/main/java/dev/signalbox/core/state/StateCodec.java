@@ -27,6 +27,7 @@ import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.request.RequestRing;
 import dev.signalbox.core.request.Requests;
 import dev.signalbox.core.run.Artifacts;
+import dev.signalbox.core.run.FrozenRuns;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunCodec;
 import dev.signalbox.core.run.RunId;
@@ -51,6 +52,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
@@ -89,20 +91,20 @@ public final class StateCodec {
 
   private StateCodec() {}
 
-  /** A shallow copy of the state's immutable values, which another thread may write later. */
+  /** The state's immutable parts, captured without copying them. Any thread may write it later. */
   public static final class Copy {
     private final int version;
     private final FeatureLevel level;
-    private final byte[] head;
+    private final Supplier<byte[]> head;
     private final JobRegistry jobs;
     private final Collection<Plan> plans;
     private final Backfills backfills;
     private final SharedValues values;
     private final Alerts alerts;
     private final DatasetRecords datasets;
-    private final List<TaskStates.Stored> taskStates;
-    private final List<RunNote> notes;
-    private final List<Run> runs;
+    private final Collection<TaskStates.Stored> taskStates;
+    private final Iterable<RunNote> notes;
+    private final FrozenRuns runs;
     private final List<RequestRing> requests;
 
     private Copy(State state) {
@@ -114,15 +116,15 @@ public final class StateCodec {
               : level.has(Feature.STATE_BUDGET)
                   ? VERSION
                   : datasets.isEmpty() ? VERSION_WITHOUT_DATASETS : VERSION_WITHOUT_BUDGET;
-      taskStates = new ArrayList<>(state.taskStates().all());
-      notes = state.notes().all().toList();
-      head = SnapshotHead.write(state, version > VERSION_WITHOUT_EXTENSIONS);
+      taskStates = state.taskStates().all();
+      notes = state.notes().all();
+      head = SnapshotHead.capture(state, version > VERSION_WITHOUT_EXTENSIONS);
       jobs = state.jobs();
       plans = state.plans().frozen().after("");
       backfills = state.backfills();
       values = state.values();
       alerts = state.alerts();
-      runs = new ArrayList<>(state.runs().values());
+      runs = state.frozenRuns();
       requests = state.requests().rings().stream().map(RequestRing::copy).toList();
     }
 
@@ -130,14 +132,15 @@ public final class StateCodec {
     public void forEachBlob(Consumer<Blob> action) {
       jobs.forEachBlob(action);
       taskStates.forEach(each -> StoredValue.forEachBlob(each.values(), action));
-      runs.forEach(run -> Artifacts.forEachBlob(run, action));
+      runs.all().forEach(run -> Artifacts.forEachBlob(run, action));
     }
 
     /** Writes the snapshot. The caller buffers and closes the stream. */
     public void write(OutputStream stream) throws IOException {
       DataOutputStream out = new DataOutputStream(stream);
       out.writeInt(version);
-      block(head, head.length, out);
+      byte[] first = head.get();
+      block(first, first.length, out);
       ByteWriter writer = new ByteWriter(1024);
       writeAssets(writer, out);
       writeEach(
@@ -146,7 +149,10 @@ public final class StateCodec {
           writer,
           out);
       writeEach(
-          runs, (run, to) -> RunCodec.write(run.withAssets(Assets::reference), to), writer, out);
+          runs.all(),
+          (run, to) -> RunCodec.write(run.withAssets(Assets::reference), to),
+          writer,
+          out);
       writeEach(plans, (plan, to) -> TickCodec.write(plan, to.string(plan.job())), writer, out);
       writeEach(backfills.all(), BackfillCodec::write, writer, out);
       for (SharedValue value : values.all()) {
@@ -203,7 +209,7 @@ public final class StateCodec {
             return assets;
           };
       jobs.all().forEach(job -> job.withAssets(found));
-      runs.forEach(run -> run.withAssets(found));
+      runs.all().forEach(run -> run.withAssets(found));
       all.remove(Assets.NONE.id());
       writeEach(all.values(), (assets, to) -> assets.write(to), writer, out);
     }

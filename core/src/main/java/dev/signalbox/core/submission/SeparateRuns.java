@@ -60,10 +60,7 @@ public final class SeparateRuns {
 
   /** The live run that the task has started and waits for. */
   public static Optional<Run> awaited(StateView state, Run run, int task) {
-    TaskRef ref = new TaskRef(run.id().value(), task);
-    return state.runs().tailMap(ref.run(), false).values().stream()
-        .filter(other -> ref.equals(RunMetadata.of(other).awaitedBy()))
-        .findFirst();
+    return state.awaitedBy(new TaskRef(run.id().value(), task));
   }
 
   /** Ends the task that waits for this finished run, if there is one. */

@@ -6,6 +6,7 @@ import dev.signalbox.core.budget.StateBudget;
 import dev.signalbox.core.budget.StateKind;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
+import dev.signalbox.core.collect.SortedTree;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.run.Outcome;
@@ -15,11 +16,10 @@ import dev.signalbox.core.run.RunSize;
 import dev.signalbox.core.run.StateKey;
 import dev.signalbox.core.value.Values;
 import java.util.Collection;
-import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
-import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.Stream;
 
 /** The values that tasks keep between runs. Any thread may read them. */
 public final class TaskStates {
@@ -61,7 +61,7 @@ public final class TaskStates {
     }
   }
 
-  private final NavigableMap<StateKey, Stored> all = new ConcurrentSkipListMap<>();
+  private volatile SortedTree<Stored> all = SortedTree.empty(Comparator.comparing(Stored::key));
   private final StateBudget budget;
   private long chars;
 
@@ -69,25 +69,26 @@ public final class TaskStates {
     this.budget = budget;
   }
 
-  /** Ordered by job and task. */
+  /** Ordered by job and task. Later changes leave the result alone. */
   public Collection<Stored> all() {
-    return Collections.unmodifiableCollection(all.values());
+    return all.asCollection();
+  }
+
+  private Stream<Stored> from(String job) {
+    return all.from(each -> each.key().job().compareTo(job) < 0);
   }
 
   /** The stored values of the job's tasks, ordered by task name. */
   public List<Stored> ofJob(String job) {
-    return all.tailMap(new StateKey(job, "")).values().stream()
-        .takeWhile(each -> each.key().job().equals(job))
-        .toList();
+    return from(job).takeWhile(each -> each.key().job().equals(job)).toList();
   }
 
   public Values values(StateKey key) {
-    Stored stored = all.get(key);
-    return stored == null ? Values.NONE : stored.values();
+    return find(key).map(Stored::values).orElse(Values.NONE);
   }
 
   public Optional<Stored> find(StateKey key) {
-    return Optional.ofNullable(all.get(key));
+    return Optional.ofNullable(all.search(key, (wanted, each) -> wanted.compareTo(each.key())));
   }
 
   /** The stored values of a run's task, which may still be under a former name of the task. */
@@ -96,9 +97,7 @@ public final class TaskStates {
   }
 
   List<Stored> withPrefix(String prefix) {
-    return all.tailMap(new StateKey(prefix, "")).values().stream()
-        .takeWhile(each -> each.key().job().startsWith(prefix))
-        .toList();
+    return from(prefix).takeWhile(each -> each.key().job().startsWith(prefix)).toList();
   }
 
   /** The error message if storing these values would exceed a limit. */
@@ -115,8 +114,7 @@ public final class TaskStates {
   }
 
   private long charsWith(Stored next) {
-    Stored before = all.get(next.key());
-    return chars + next.chars() - (before == null ? 0 : before.chars());
+    return chars + next.chars() - find(next.key()).map(Stored::chars).orElse(0L);
   }
 
   long addedBytes(Stored next) {
@@ -126,18 +124,9 @@ public final class TaskStates {
   public void put(Stored next) {
     chars = charsWith(next);
     long addedBytes = addedBytes(next);
-    boolean deletes = next.values().isEmpty();
-    Stored before = deletes ? all.remove(next.key()) : all.put(next.key(), next);
-    int added = (deletes ? 0 : 1) - (before == null ? 0 : 1);
-    budget.charge(next.key().job(), StateKind.TASK_STATE, addedBytes, added);
-  }
-
-  public boolean isEmpty() {
-    return all.isEmpty();
-  }
-
-  public void write(ByteWriter out) {
-    all.values().forEach(each -> each.write(out));
+    int before = all.size();
+    all = next.values().isEmpty() ? all.without(next) : all.with(next);
+    budget.charge(next.key().job(), StateKind.TASK_STATE, addedBytes, all.size() - before);
   }
 
   public void read(ByteReader in) {

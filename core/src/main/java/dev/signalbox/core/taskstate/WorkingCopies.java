@@ -119,7 +119,7 @@ public final class WorkingCopies {
   public static void discard(
       Step<? extends TaskStateView> step, String job, LongPredicate isLiveBackfill) {
     TaskStates states = step.state().taskStates();
-    if (states.isEmpty()) {
+    if (states.all().isEmpty()) {
       return;
     }
     for (TaskStates.Stored copy : states.withPrefix(job + "#")) {

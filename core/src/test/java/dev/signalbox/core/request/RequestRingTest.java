@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.run.RunId;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 final class RequestRingTest {
@@ -42,5 +45,28 @@ final class RequestRingTest {
       ring.forgetOld(2_000, _ -> {});
       assertThat(ring.size()).isZero();
     }
+  }
+
+  @Test
+  void aCopyKeepsItsEntriesWhileTheRingWrapsAndGrows() {
+    RequestRing ring = new RequestRing(100);
+    Map<RequestRing, List<Requests.Entry>> copies = new LinkedHashMap<>();
+    for (int id = 0; id < 2_000; id++) {
+      long nowMs = Math.min(id, 1_000);
+      ring.forgetOld(nowMs, _ -> {});
+      ring.add(new Requests.Entry(id * 31L, id, new RunId(id + 1L), id, nowMs, "team" + id));
+      if (id % 37 == 0) {
+        copies.put(ring.copy(), entries(ring));
+      }
+    }
+
+    copies.forEach((copy, expected) -> assertThat(entries(copy)).isEqualTo(expected));
+    assertThat(entries(ring))
+        .map(Requests.Entry::low)
+        .isEqualTo(LongStream.range(901, 2_000).boxed().toList());
+  }
+
+  private static List<Requests.Entry> entries(RequestRing ring) {
+    return IntStream.range(0, ring.size()).mapToObj(ring::get).toList();
   }
 }

@@ -49,7 +49,7 @@ class RunNotesTest {
       assertThat(run - first).isBetween(900L, 1_024L);
     }
     State restored = StateCodec.read(new ByteArrayInputStream(StateBytes.of(story.state)));
-    assertThat(restored.notes().all().toList()).isEqualTo(story.state.notes().all().toList());
+    assertThat(restored.notes().all()).containsExactlyElementsOf(story.state.notes().all());
     Command more = new ChangeNote(note(run, "e", "n", LARGEST));
     assertThat(restored.apply(10_000, 0, more).toString()).contains("SB-NOTE-409", "16 MiB");
     restored.apply(10_001, 0, new ChangeNote(note(1, "a", "n", "")));

@@ -204,7 +204,7 @@ class StateBudgetTest {
       story.accept(
           new SetTaskState(new StateKey("alpha/gone", "t" + n), Map.of("at", TEXT), "ann"));
     }
-    assertThat(Holders.of(story.state, "alpha", StateKind.TASK_STATE))
+    assertThat(Holders.of(story.state, "alpha", StateKind.TASK_STATE, () -> {}))
         .singleElement()
         .satisfies(
             holder -> assertThat(holder.bytes()).isEqualTo(story.state.budget().bytes("alpha")));

@@ -43,6 +43,7 @@ import dev.signalbox.core.submission.RunCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -72,7 +73,8 @@ class WaitingTest {
     byte[] bytes = StateBytes.of(story.state);
     State restored = StateBytes.read(bytes);
     assertThat(StateBytes.of(restored)).isEqualTo(bytes);
-    assertThat(Backlog.of(restored)).isEqualTo(Backlog.of(story.state));
+    assertThat(Backlog.of(restored, Supplier::get))
+        .isEqualTo(Backlog.of(story.state, Supplier::get));
     assertThat(StateBudgetTest.accounts(restored)).isEqualTo(StateBudgetTest.accounts(story.state));
   }
 
@@ -298,7 +300,8 @@ class WaitingTest {
     story.accept(leave);
     assertThat(story.state.workers()).isEmpty();
     assertThat(state(delay)).isEqualTo(TaskState.READY);
-    assertThat(Backlog.of(story.state)).containsEntry("", new Backlog(1, Resources.NONE, 0));
+    assertThat(Backlog.of(story.state, Supplier::get))
+        .containsEntry("", new Backlog(1, Resources.NONE, 0));
   }
 
   @Test
@@ -306,12 +309,13 @@ class WaitingTest {
     story.accept(new QueueCommand.RegisterWorker(Story.WORKER, 0, List.of("server")));
     RunId delay = start(TaskSpec.of("t", new Action.Delay(90_000)).withRunsOn("gpu"));
     assertThat(state(delay)).isEqualTo(TaskState.RUNNING);
-    assertThat(Backlog.of(story.state)).containsOnlyKeys("");
+    assertThat(Backlog.of(story.state, Supplier::get)).containsOnlyKeys("");
 
     Action probe = new Action.Probe("", "http://a.example/", "", 1_000);
     assertThat(state(start(TaskSpec.of("t", probe)))).isEqualTo(TaskState.READY);
     assertThat(state(start(TaskSpec.of("t", probe).withRunsOn("gpu")))).isEqualTo(TaskState.READY);
-    assertThat(Backlog.of(story.state)).containsEntry("gpu", new Backlog(1, Resources.NONE, 0));
+    assertThat(Backlog.of(story.state, Supplier::get))
+        .containsEntry("gpu", new Backlog(1, Resources.NONE, 0));
   }
 
   @Test
@@ -334,7 +338,7 @@ class WaitingTest {
     story.accept(new ClusterCommand.RaiseLevel(FeatureLevel.L7));
     fill();
     assertThat(List.of(state(queued), state(running))).containsOnly(TaskState.RUNNING);
-    assertThat(Backlog.of(story.state)).doesNotContainKey("gpu");
+    assertThat(Backlog.of(story.state, Supplier::get)).doesNotContainKey("gpu");
   }
 
   @Test
@@ -342,7 +346,7 @@ class WaitingTest {
     start(task(1));
     IntStream.range(0, 3).forEach(_ -> start(task(2).withRunsOn("gpu")));
     IntStream.range(0, 3).forEach(_ -> start(inPool(task(1)).withRunsOn("gpu")));
-    assertThat(Backlog.of(story.state))
+    assertThat(Backlog.of(story.state, Supplier::get))
         .isEqualTo(
             Map.of("", new Backlog(0, Resources.NONE, 1), "gpu", new Backlog(4, cpus(7), 0)));
   }
@@ -351,7 +355,8 @@ class WaitingTest {
   void theBacklogOmitsTasksBehindOneThatWaitsForItsQuota() {
     setQuota(Quota.NONE.withResources(cpus(2), cpus(1), 0));
     List.of(1, 2, 1).forEach(cpus -> start(task(cpus)));
-    assertThat(Backlog.of(story.state)).isEqualTo(Map.of("", new Backlog(0, Resources.NONE, 1)));
+    assertThat(Backlog.of(story.state, Supplier::get))
+        .isEqualTo(Map.of("", new Backlog(0, Resources.NONE, 1)));
   }
 
   @Test

@@ -23,6 +23,7 @@ import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.time.InstantSource;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 
@@ -142,8 +143,8 @@ public final class ArmadaJobs implements AutoCloseable {
     return list.figures();
   }
 
-  public ListArmadaJobSetsResponse listJobSets() {
-    return list.all();
+  public ListArmadaJobSetsResponse listJobSets(Predicate<String> queues, String token, int size) {
+    return list.page(queues, token, size);
   }
 
   /** An unknown job set throws {@link IllegalArgumentException} with a message for the caller. */

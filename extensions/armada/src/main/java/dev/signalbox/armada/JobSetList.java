@@ -11,8 +11,10 @@ import dev.signalbox.core.error.ErrorCode;
 import io.grpc.Channel;
 import io.grpc.StatusRuntimeException;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,15 +38,22 @@ final class JobSetList {
     this.peers = peers;
   }
 
-  /** All job sets, sorted by queue and name. Listing does not subscribe to them. */
-  ListArmadaJobSetsResponse all() {
-    ListArmadaJobSetsResponse.Builder response = ListArmadaJobSetsResponse.newBuilder();
-    cache.sets().stream()
-        .sorted(
-            Comparator.comparing((JobSet set) -> set.key().queue())
-                .thenComparing(set -> set.key().name()))
-        .forEach(set -> response.addSets(describe(set)));
-    return response.setFigures(figures()).build();
+  /** The job sets after a page token, by queue and name. Listing does not subscribe to them. */
+  ListArmadaJobSetsResponse page(Predicate<String> queues, String token, int size) {
+    List<JobSet> rest =
+        cache.sets().stream()
+            .filter(set -> queues.test(set.key().queue()) && token(set).compareTo(token) > 0)
+            .sorted(Comparator.comparing(JobSetList::token))
+            .toList();
+    return ListArmadaJobSetsResponse.newBuilder()
+        .addAllSets(rest.stream().limit(size).map(JobSetList::describe).toList())
+        .setNextPageToken(rest.size() > size ? token(rest.get(size - 1)) : "")
+        .setFigures(figures())
+        .build();
+  }
+
+  private static String token(JobSet set) {
+    return set.key().queue() + " " + set.key().name();
   }
 
   private static ArmadaJobSet describe(JobSet set) {

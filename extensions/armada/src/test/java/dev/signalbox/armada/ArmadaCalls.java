@@ -27,7 +27,8 @@ final class ArmadaCalls extends ArmadaGrpc.ArmadaImplBase {
   @Override
   public void listJobSets(
       ListArmadaJobSetsRequest request, StreamObserver<ListArmadaJobSetsResponse> observer) {
-    answer(observer, jobs::listJobSets);
+    int size = request.getPageSize() == 0 ? Integer.MAX_VALUE : request.getPageSize();
+    answer(observer, () -> jobs.listJobSets(_ -> true, request.getPageToken(), size));
   }
 
   @Override

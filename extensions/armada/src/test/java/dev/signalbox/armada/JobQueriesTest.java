@@ -134,6 +134,23 @@ final class JobQueriesTest {
   }
 
   @Test
+  void jobSetsComeInPages() {
+    for (String set : List.of("b", "c", "a")) {
+      fixture.armada.say("etl", set, Events.running("job"));
+      Fixture.until(() -> states(ask(query(set))).size() == 1);
+    }
+    ArmadaGrpc.ArmadaBlockingStub stub = ArmadaGrpc.newBlockingStub(fixture.channel());
+    var request = ListArmadaJobSetsRequest.newBuilder().setPageSize(2);
+
+    var first = stub.listJobSets(request.build());
+    var last = stub.listJobSets(request.setPageToken(first.getNextPageToken()).build());
+
+    assertThat(first.getSetsList()).map(ArmadaJobSet::getJobSet).containsExactly("a", "b");
+    assertThat(last.getSetsList()).map(ArmadaJobSet::getJobSet).containsExactly("c");
+    assertThat(last.getNextPageToken()).isEmpty();
+  }
+
+  @Test
   void jobSetsAreListedAndForgotten() {
     fixture.armada.say("etl", "one", Events.running("a"));
     fixture.armada.say("etl", "one", Events.succeeded("b"));

@@ -56,7 +56,7 @@ final class OutputExpiry {
   }
 
   private <T> T read(Function<StoredOutput, T> view) {
-    return replica.read(state -> view.apply(state.readyQueues().quotas().stored()));
+    return view.apply(replica.read(state -> state.readyQueues().quotas().stored().frozen()));
   }
 
   /** Sums, by namespace, the output bytes of runs that outlive the default retention. */

@@ -24,6 +24,12 @@ public final class OperationTable {
     B handle(Caller caller, A request) throws Exception;
   }
 
+  /** A handler that only computes. See {@link ReadPool#run}. */
+  public interface Pooled<A, B> {
+    B handle(Caller caller, A request, Runnable checkpoint);
+  }
+
+  private final ReadPool reads = new ReadPool();
   private final List<Entry<?, ?>> entries = new ArrayList<>();
   private Function<String, Optional<Entry<?, ?>>> fallback = name -> Optional.empty();
 
@@ -31,6 +37,23 @@ public final class OperationTable {
   public <A, B> void blocking(MethodDescriptor<A, B> method, Blocking<A, B> handler) {
     nonBlocking(
         method, (call, request) -> call.offload(() -> handler.handle(call.caller(), request)));
+  }
+
+  /** Adds a read whose work grows with the state. */
+  public <A, B> void pooled(MethodDescriptor<A, B> method, Pooled<A, B> handler) {
+    nonBlocking(
+        method,
+        (call, request) ->
+            call.offload(
+                () ->
+                    reads.run(
+                        call.client(),
+                        checkpoint -> handler.handle(call.caller(), request, checkpoint))));
+  }
+
+  /** For a handler of which only a part belongs in the pool. */
+  public ReadPool reads() {
+    return reads;
   }
 
   /** Adds a handler that may block, and whose response follows later, such as after a commit. */

@@ -145,7 +145,7 @@ public record Services(
     new ConnectionService(databases, jobs.rules().alerts()).register(table);
     new PoolService(jobs.replica(), jobs.proposals()).register(table);
     new TaskStateService(jobs.replica(), jobs.proposals()).register(table);
-    var queries = new QueryPool(jobs.replica());
+    var queries = new QueryPool(jobs.replica(), table.reads());
     new DatasetService(runs.runs(), jobs.proposals(), queries).register(table);
     new RepairService(runs.runs(), jobs.proposals(), queries).register(table);
     new LineageService(runs.runs(), queries).register(table);

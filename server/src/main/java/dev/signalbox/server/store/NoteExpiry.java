@@ -1,5 +1,6 @@
 package dev.signalbox.server.store;
 
+import com.google.common.collect.Streams;
 import dev.signalbox.core.machine.Command;
 import dev.signalbox.core.note.ChangeNote;
 import dev.signalbox.core.note.RunNotes;
@@ -18,8 +19,7 @@ final class NoteExpiry {
     if (!history.isComplete()) {
       return List.of();
     }
-    return notes
-        .all()
+    return Streams.stream(notes.all())
         .filter(note -> note.runCreatedMs() < expiredBeforeMs && !exists(note.run(), history))
         .limit(PER_ROUND_MAX)
         .<Command>map(note -> new ChangeNote(note.deleted()))

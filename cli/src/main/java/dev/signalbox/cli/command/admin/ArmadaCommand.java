@@ -251,7 +251,9 @@ public final class ArmadaCommand extends ClientCommand {
 
   private void sets(Session session) {
     ListArmadaJobSetsResponse response =
-        call(session, stub -> stub.listJobSets(ListArmadaJobSetsRequest.getDefaultInstance()));
+        Session.joinPages(
+            ListArmadaJobSetsRequest.newBuilder().setPageSize(1_000).build(),
+            request -> call(session, stub -> stub.listJobSets(request)));
     Terminal terminal = context.terminal();
     if (target.json) {
       terminal.printOut(ProtoJson.document(response) + "\n");

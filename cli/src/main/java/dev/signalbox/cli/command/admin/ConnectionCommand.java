@@ -265,10 +265,11 @@ public final class ConnectionCommand extends CommandGroup {
   }
 
   private ListConnectionsResponse all(String namespace, TargetOptions target) {
-    return target.call(
+    // A connection has up to 16 KiB of options, and a response at most 4 MiB.
+    return target.list(
         context,
         ConnectionServiceGrpc.getListConnectionsMethod(),
-        ListConnectionsRequest.newBuilder().setNamespace(namespace).build());
+        ListConnectionsRequest.newBuilder().setNamespace(namespace).setPageSize(200).build());
   }
 
   private ConnectionInfo find(String fullName, TargetOptions target) {

@@ -90,7 +90,10 @@ public final class DataSourceCommand extends CommandGroup {
     var request = ListDataSourcesRequest.newBuilder().setNamespace(namespace.given(context));
     List<DataSource> all =
         target
-            .call(context, DataSourceServiceGrpc.getListDataSourcesMethod(), request.build())
+            .list(
+                context,
+                DataSourceServiceGrpc.getListDataSourcesMethod(),
+                request.setPageSize(1_000).build())
             .getDataSourcesList();
     target.printer(context).list(all, "no data sources", () -> text(all));
     all.forEach(this::warn);

@@ -57,8 +57,8 @@ public final class NamespaceCommand extends CommandGroup {
 
   @Command(description = "List namespaces with their weights, usage and quotas.")
   void list(@Mixin TargetOptions target) {
-    var request = ListNamespacesRequest.getDefaultInstance();
-    var response = target.call(context, LimitServiceGrpc.getListNamespacesMethod(), request);
+    var request = ListNamespacesRequest.newBuilder().setPageSize(1_000).build();
+    var response = target.list(context, LimitServiceGrpc.getListNamespacesMethod(), request);
     List<Namespace> all = response.getNamespacesList();
     target.printer(context).list(all, "no active namespaces", () -> text(all));
   }

@@ -4,6 +4,7 @@ import com.google.common.base.Suppliers;
 import dev.signalbox.api.jobservice.JobServiceGrpc;
 import dev.signalbox.api.v1.ArmadaFigures;
 import dev.signalbox.api.v1.ArmadaGrpc;
+import dev.signalbox.api.v1.ListArmadaJobSetsRequest;
 import dev.signalbox.api.v1.ListArmadaJobSetsResponse;
 import dev.signalbox.api.v1.OperationRule;
 import dev.signalbox.api.v1.Permission;
@@ -26,6 +27,8 @@ import dev.signalbox.server.rpc.Handler;
 import dev.signalbox.server.rpc.Operation;
 import dev.signalbox.server.rpc.OperationTable;
 import dev.signalbox.server.rpc.ServiceException;
+import dev.signalbox.server.service.common.ListQueries;
+import dev.signalbox.server.service.common.Page;
 import io.grpc.stub.ServerCalls;
 import java.io.IOException;
 import java.time.Duration;
@@ -93,7 +96,7 @@ record ArmadaServices(ArmadaJobs jobs) implements ApiExtension.Handlers {
         });
     table.blocking(
         ArmadaGrpc.getListJobSetsMethod(),
-        (caller, _) -> visible(jobs.listJobSets(), viewer(caller)));
+        (caller, request) -> visible(jobs, request, viewer(caller)));
     table.blocking(
         ArmadaGrpc.getForgetJobSetMethod(),
         (caller, request) -> {
@@ -119,13 +122,12 @@ record ArmadaServices(ArmadaJobs jobs) implements ApiExtension.Handlers {
 
   /** Filters the list by the caller's queues. Totals are shown only with access to all queues. */
   private static ListArmadaJobSetsResponse visible(
-      ListArmadaJobSetsResponse all, QueueAccess access) {
+      ArmadaJobs jobs, ListArmadaJobSetsRequest request, QueueAccess access) {
+    int size = ListQueries.pageSize(request.getPageSize(), Page.WHOLE);
+    var page = jobs.listJobSets(access::allowedIn, request.getPageToken(), size);
     return access.allowedIn(ArmadaCaller.EVERY_QUEUE)
-        ? all
-        : ListArmadaJobSetsResponse.newBuilder()
-            .addAllSets(
-                all.getSetsList().stream().filter(set -> access.allowedIn(set.getQueue())).toList())
-            .build();
+        ? page
+        : page.toBuilder().clearFigures().build();
   }
 
   private static Optional<OperationTable.Entry<?, ?>> relay(ArmadaJobs jobs, String name) {

@@ -20,6 +20,8 @@ import dev.signalbox.server.platform.tls.ServerTls;
 import dev.signalbox.server.platform.tls.TlsDirectory;
 import dev.signalbox.server.raft.log.Group;
 import dev.signalbox.server.rpc.OperationTable;
+import dev.signalbox.server.rpc.Presence;
+import dev.signalbox.server.rpc.ReadPool;
 import dev.signalbox.server.rpc.ServiceException;
 import dev.signalbox.server.security.auth.ExpiringTokens;
 import dev.signalbox.server.store.Archiver;
@@ -59,7 +61,9 @@ public record DoctorService(Self self, Archiver archiver, WatchedFolders folders
       ExpiringTokens tokens) {}
 
   public void register(OperationTable table) {
-    table.blocking(DoctorGrpc.getDiagnoseMethod(), (_, request) -> diagnose(request));
+    table.nonBlocking(
+        DoctorGrpc.getDiagnoseMethod(),
+        (call, request) -> call.offload(() -> diagnose(request, table.reads(), call.client())));
     table.nonBlocking(
         DoctorGrpc.getGetTimeMethod(),
         (_, _) -> CompletableFuture.completedStage(ServerTime.newBuilder().setTime(now()).build()));
@@ -93,7 +97,8 @@ public record DoctorService(Self self, Archiver archiver, WatchedFolders folders
     return Duration.ofSeconds(seconds);
   }
 
-  private Diagnosis diagnose(DiagnoseRequest request) throws InterruptedException {
+  private Diagnosis diagnose(DiagnoseRequest request, ReadPool reads, Presence client)
+      throws InterruptedException {
     Duration timeout = timeout(request);
     Probes probes = new Probes(timeout.plus(COLLECT_MARGIN));
     String busy = "Check the load and the log of the server " + self.id() + ".";
@@ -107,7 +112,7 @@ public record DoctorService(Self self, Archiver archiver, WatchedFolders folders
     // These run last, so the leader has had time to notice a server that did not respond above.
     Probes ofCluster = new Probes(DESCRIBE_TIMEOUT);
     ofCluster.start("quorum", busy, () -> ClusterChecks.judge(cluster.admin().describe(), true));
-    ofCluster.start("state", busy, this::checkState);
+    ofCluster.start("state", busy, () -> checkState(reads, client));
     List<Check> checks = new ArrayList<>(Checks.on("cluster", ofCluster.results()));
     checks.addAll(Checks.on("cluster", ofServers));
     checks.addAll(ClockOffset.judge(clocks));
@@ -126,7 +131,7 @@ public record DoctorService(Self self, Archiver archiver, WatchedFolders folders
     return cluster.others().group().members().except(self.id()).toList();
   }
 
-  private List<Check> checkState() {
+  private List<Check> checkState(ReadPool reads, Presence client) {
     if (!cluster.replica().barrier().await()) {
       return List.of(
           Checks.unknown(
@@ -136,11 +141,15 @@ public record DoctorService(Self self, Archiver archiver, WatchedFolders folders
     }
     List<Check> checks =
         new ArrayList<>(
-            StateChecks.judge(
-                cluster.replica().state(),
-                self.tokens(),
-                self.config().listen().tls().lifetime(),
-                Instant.now()));
+            reads.run(
+                client,
+                checkpoint ->
+                    StateChecks.judge(
+                        cluster.replica().state(),
+                        self.tokens(),
+                        self.config().listen().tls().lifetime(),
+                        Instant.now(),
+                        checkpoint)));
     checks.addAll(CapacityChecks.judge(cluster.replica().state(), cluster.admin().describe()));
     checks.addAll(
         CertificateChecks.leftovers(
@@ -149,7 +158,7 @@ public record DoctorService(Self self, Archiver archiver, WatchedFolders folders
     checks.addAll(
         PolicyChecks.judge(
             cluster.replica().state(),
-            cluster.replica().read(state -> state.readyQueues().quotas().all())));
+            cluster.replica().read(state -> state.readyQueues().quotas().frozen()).all()));
     folders.check().ifPresent(checks::add);
     LineageOutbox.View outbox = cluster.replica().read(state -> state.lineageOutbox().view(1));
     if (outbox.enabled()) {

@@ -27,9 +27,13 @@ final class StateChecks {
   private StateChecks() {}
 
   static List<Check> judge(
-      State state, ExpiringTokens expiring, Duration certificateLifetime, Instant now) {
+      State state,
+      ExpiringTokens expiring,
+      Duration certificateLifetime,
+      Instant now,
+      Runnable checkpoint) {
     List<Check> checks = new ArrayList<>();
-    checks.add(placement(state));
+    checks.add(placement(state, checkpoint));
     secretStores(state).ifPresent(checks::add);
     calendars(state, now.toEpochMilli()).ifPresent(checks::add);
 
@@ -84,7 +88,7 @@ final class StateChecks {
 
   private static Optional<Check> secretStores(State state) {
     List<String> reasons =
-        state.runs().values().stream()
+        state.frozenRuns().started().stream()
             .flatMap(run -> run.tasks().stream())
             .flatMap(task -> task.live().filter(Requeue::waitsForStore).stream())
             .map(attempt -> ErrorCode.SECRET_STORE_UNAVAILABLE.textOf(attempt.message()))
@@ -100,11 +104,12 @@ final class StateChecks {
                 "Unseal or repair the store. The tasks then start by themselves."));
   }
 
-  private static Check placement(State state) {
+  private static Check placement(State state, Runnable checkpoint) {
     var shortages = new Shortages(state.readyQueues());
     int waiting = 0;
     String example = "";
-    for (Run run : state.runs().values()) {
+    for (Run run : state.frozenRuns().all()) {
+      checkpoint.run();
       Optional<String> lacking = shortages.overQuota(run).or(() -> shortages.noWorker(run));
       if (lacking.isPresent() && waiting++ == 0) {
         example = run.id() + ": " + lacking.get();

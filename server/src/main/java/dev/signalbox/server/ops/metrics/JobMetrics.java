@@ -1,5 +1,6 @@
 package dev.signalbox.server.ops.metrics;
 
+import dev.signalbox.core.collect.ByName;
 import dev.signalbox.core.registry.JobResult;
 import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.schedule.Plan;
@@ -7,14 +8,11 @@ import dev.signalbox.core.state.State;
 import dev.signalbox.server.platform.metrics.Scrape;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 
 /** The gauges of registered jobs and their schedules, at one time. */
-record JobMetrics(StateMetrics.Reader replica, long nowMs) {
+record JobMetrics(ByName<Plan> plans, long nowMs) {
   private static final int SERIES_PER_JOB = 4;
-  private static final int PLANS_PER_LOCK = 2_000;
 
   /**
    * A scheduled job that has tried this long without a success gets priority when metrics must be
@@ -35,7 +33,7 @@ record JobMetrics(StateMetrics.Reader replica, long nowMs) {
   }
 
   void collect(Scrape scrape, State state) {
-    Map<String, Long> overdueMs = overdueMs();
+
     List<Job> all = new ArrayList<>();
     for (RegisteredJob job : state.jobs().all()) {
       JobResult result = state.results().of(job.name());
@@ -43,7 +41,8 @@ record JobMetrics(StateMetrics.Reader replica, long nowMs) {
       long unsuccessfulMs =
           !scheduled || result.attemptedMs() == 0 ? 0 : Math.max(0, nowMs - result.attemptedMs());
       if (scheduled || !result.equals(JobResult.NONE)) {
-        long lateMs = overdueMs.getOrDefault(job.name(), 0L);
+        Plan plan = plans.get(job.name());
+        long lateMs = plan == null ? 0 : plan.overdueMs(nowMs);
         all.add(new Job(job.name(), result, scheduled, lateMs, unsuccessfulMs));
       }
     }
@@ -59,7 +58,7 @@ record JobMetrics(StateMetrics.Reader replica, long nowMs) {
     scrape.gauge(
         "signalbox_schedules_overdue",
         "Schedules whose next run is more than a minute overdue.",
-        overdueMs.values().stream().filter(ms -> ms > OVERDUE_MS).count());
+        plans.values().filter(plan -> plan.overdueMs(nowMs) > OVERDUE_MS).count());
     all.sort(Comparator.comparingInt(Job::rank));
     int shown = Math.min(all.size(), scrape.room() / SERIES_PER_JOB);
     each(all.subList(0, shown), scrape);
@@ -93,24 +92,5 @@ record JobMetrics(StateMetrics.Reader replica, long nowMs) {
         overdue.add(job.overdueMs() / 1e3, labels);
       }
     }
-  }
-
-  /** Reads the schedules in pages, so that Raft entries can be applied between pages. */
-  private Map<String, Long> overdueMs() {
-    Map<String, Long> overdue = new HashMap<>();
-    List<Plan> page = plansAfter("");
-    while (!page.isEmpty()) {
-      for (Plan plan : page) {
-        if (plan.overdueMs(nowMs) > 0) {
-          overdue.put(plan.job(), plan.overdueMs(nowMs));
-        }
-      }
-      page = plansAfter(page.getLast().job());
-    }
-    return overdue;
-  }
-
-  private List<Plan> plansAfter(String job) {
-    return replica.read(state -> state.plans().after(job, PLANS_PER_LOCK));
   }
 }

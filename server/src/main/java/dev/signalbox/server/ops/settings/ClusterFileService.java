@@ -54,7 +54,7 @@ public record ClusterFileService(Services services, AuthStore auth) {
 
   private ClusterFile export() {
     return ClusterFile.newBuilder()
-        .setText(ClusterFileWriter.text(auth.replica().read(ClusterFileWriter::items)))
+        .setText(ClusterFileWriter.text(ClusterFileWriter.items(auth.replica())))
         .build();
   }
 
@@ -81,7 +81,7 @@ public record ClusterFileService(Services services, AuthStore auth) {
 
   private Planned plan(Caller caller, ApplyClusterFileRequest request) {
     long version = auth.replica().state().settings().version();
-    SortedMap<Item, Object> current = auth.replica().read(ClusterFileWriter::items);
+    SortedMap<Item, Object> current = ClusterFileWriter.items(auth.replica());
     Changes changes = new Changes(services, auth, caller, request.getAuthor());
     String name = request.getFile().isEmpty() ? "file" : Bounds.message(request.getFile());
     var file = new ClusterFileReader(request.getText(), name, changes);

@@ -4,11 +4,14 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.collect.Maps;
 import dev.signalbox.core.access.Connection;
 import dev.signalbox.core.access.SharedValue;
+import dev.signalbox.core.access.SharedValues;
 import dev.signalbox.core.access.StoredSource;
 import dev.signalbox.core.access.TaskVariables;
+import dev.signalbox.core.auth.AuthState;
 import dev.signalbox.core.auth.Grants;
 import dev.signalbox.core.auth.GroupBinding;
 import dev.signalbox.core.auth.NamespacePolicy;
+import dev.signalbox.core.collect.ByName;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.queue.NamespaceLoad;
 import dev.signalbox.core.queue.ReadyQueues;
@@ -16,8 +19,10 @@ import dev.signalbox.core.queue.RunQueue;
 import dev.signalbox.core.setting.Setting;
 import dev.signalbox.core.state.State;
 import dev.signalbox.jobfile.yaml.YamlStyle;
+import dev.signalbox.server.raft.replica.ReplicatedState;
 import dev.signalbox.wire.GrantMessages;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.SortedMap;
@@ -33,28 +38,48 @@ final class ClusterFileWriter {
 
   private static final ObjectMapper JSON = new ObjectMapper();
 
+  /** What a cluster file describes, captured in constant time. */
+  private record Frozen(
+      AuthState auth,
+      ByName<NamespaceLoad> namespaces,
+      Collection<RunQueue> queues,
+      ByName<Integer> pools,
+      SharedValues values) {
+    static Frozen of(State state) {
+      ReadyQueues ready = state.readyQueues();
+      return new Frozen(
+          state.auth(),
+          ready.namespaces().all(),
+          ready.queues(),
+          ready.pools().sizes(),
+          state.values());
+    }
+  }
+
   private ClusterFileWriter() {}
 
   /**
    * The entries with their values. Queues of the configuration file, and variables that tasks have
-   * set, are not among them. Needs the state's lock.
+   * set, are not among them.
    */
-  static SortedMap<Item, Object> items(State state) {
+  static SortedMap<Item, Object> items(ReplicatedState replica) {
+    Frozen state = replica.read(Frozen::of);
     SortedMap<Item, Object> items = new TreeMap<>();
     Stream.<Setting>concat(
             state.auth().all(GroupBinding.KIND), state.auth().all(NamespacePolicy.KIND))
         .forEach(setting -> items.put(item(setting), value(setting)));
-    ReadyQueues queues = state.readyQueues();
-    queues.namespaceCounts().stream()
+    state
+        .namespaces()
+        .values()
         .filter(each -> each.weight() != NamespaceLoad.WEIGHT_DEFAULT)
         .forEach(each -> items.put(new Item(Item.Kind.WEIGHT, each.name()), each.weight()));
-    queues.queues().stream()
+    state.queues().stream()
         .filter(RunQueue::own)
         .forEach(each -> items.put(new Item(Item.Kind.QUEUE, each.name()), each.concurrency()));
-    queues
+    state
         .pools()
-        .sizes()
-        .forEach((name, slots) -> items.put(new Item(Item.Kind.POOL, name), slots));
+        .entries()
+        .forEach(each -> items.put(new Item(Item.Kind.POOL, each.getKey()), each.getValue()));
     for (SharedValue value : state.values().all()) {
       switch (value.kind()) {
         case SECRET -> items.put(new Item(Item.Kind.SECRET, value.name()), "");

@@ -14,11 +14,12 @@ import java.util.TreeSet;
 record LocalHistory(ReplicatedState replica, Archive archive) implements RunHistory {
   @Override
   public Optional<Run> find(RunId run) {
-    // The run may be moving from the state to the archive, so look again under the lock.
+    // The run may be moving from the state to the archive, so wait for the lock and look again.
     return replica
         .live(run)
         .or(() -> archive.find(run))
-        .or(() -> replica.read(state -> state.run(run).or(() -> archive.find(run))));
+        .or(() -> replica.read(state -> state.run(run)))
+        .or(() -> archive.find(run));
   }
 
   @Override

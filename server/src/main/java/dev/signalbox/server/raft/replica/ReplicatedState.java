@@ -3,6 +3,7 @@ package dev.signalbox.server.raft.replica;
 import dev.signalbox.core.access.SharedValues;
 import dev.signalbox.core.alert.Alerts;
 import dev.signalbox.core.machine.LevelHistory;
+import dev.signalbox.core.machine.StateLock;
 import dev.signalbox.core.registry.JobRegistry;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
@@ -10,15 +11,21 @@ import dev.signalbox.core.schedule.Backfills;
 import dev.signalbox.core.state.State;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Reads this server's copy of the replicated state. Thread-safe. */
-public interface ReplicatedState {
+public interface ReplicatedState extends StateLock {
   /**
-   * Reads any part of the state between two log entries. The view runs with the state's lock held,
-   * so it must be quick, must not block, and must return a value or a copy. For long work on
-   * datasets, return {@code FrozenFacts}.
+   * Reads any part of the state between two log entries. The view holds the state's lock, which
+   * delays every write. It may look one thing up, take one bounded page, or capture immutable parts
+   * such as {@code FrozenFacts}. Longer work belongs outside it, in the {@code ReadPool}.
    */
   <T> T read(Function<State, T> view);
+
+  @Override
+  default <T> T hold(Supplier<T> lookup) {
+    return read(_ -> lookup.get());
+  }
 
   /** The state without its lock. Use only its thread-safe methods, or {@link #read}. */
   State state();

@@ -288,13 +288,21 @@ public final class StateApplier implements Applier {
     return workers;
   }
 
-  synchronized List<WorkerStatus> workerStatuses(int attemptsMax) {
+  /** Takes the lock for one worker at a time. */
+  List<WorkerStatus> workerStatuses(int attemptsMax) {
+    return read(_ -> state.workers()).stream()
+        .flatMap(worker -> status(worker.id(), attemptsMax).stream())
+        .toList();
+  }
+
+  private synchronized Optional<WorkerStatus> status(WorkerId id, int attemptsMax) {
     Leader now = leader;
-    return state.workers().stream()
+    return state
+        .worker(id)
         .map(
             worker ->
                 new WorkerStatus(
-                    worker.id(),
+                    id,
                     worker.slots(),
                     List.copyOf(worker.labels()),
                     worker.held().size(),
@@ -303,8 +311,7 @@ public final class StateApplier implements Applier {
                         .limit(attemptsMax)
                         .map(ref -> AttachedWorker.liveKey(ref, state))
                         .toList(),
-                    now == null ? OptionalLong.empty() : now.silentNs(worker.id())))
-        .toList();
+                    now == null ? OptionalLong.empty() : now.silentNs(id)));
   }
 
   /** See {@link ReplicatedState#state}. */

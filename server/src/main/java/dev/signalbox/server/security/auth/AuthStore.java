@@ -12,6 +12,7 @@ import dev.signalbox.server.raft.replica.ReplicatedState;
 import dev.signalbox.server.rpc.AuthErrors;
 import dev.signalbox.server.rpc.ServiceException;
 import dev.signalbox.server.service.common.ListQueries;
+import dev.signalbox.server.service.common.Page;
 import dev.signalbox.server.service.common.SettingStore;
 import dev.signalbox.wire.GrantMessages;
 import java.util.List;
@@ -32,17 +33,11 @@ public record AuthStore(ReplicatedState replica, Proposals proposals) {
     return new SettingStore(replica, proposals).update(kind, key, change);
   }
 
-  /** A page of records, and the token of the next one; empty after the last page. */
-  public record Page<T>(List<T> items, String nextToken) {}
-
   /** Lists one kind of record in the order of their keys, each converted to its message. */
   public <T extends AuthRecord, M> Page<M> page(
       Setting.Kind<T> kind, int pageSize, String token, Function<T, M> message) {
     int size = ListQueries.pageSize(pageSize, ListQueries.PAGE_MAX);
-    List<T> found =
-        now().all(kind).filter(each -> each.key().compareTo(token) > 0).limit(size + 1L).toList();
-    String next = found.size() > size ? found.get(size - 1).key() : "";
-    return new Page<>(found.stream().limit(size).map(message).toList(), next);
+    return Page.of(now().after(kind, token), size, Setting::key).map(message);
   }
 
   /** A group's valid roles. Throws if they are invalid, or the cluster has no authentication. */

@@ -147,7 +147,7 @@ public record PolicyService(AuthStore store) {
   /** Gives an unrestricted policy to each namespace that has jobs or live runs, but no policy. */
   void admitNamespacesInUse() {
     store.replica().barrier().await();
-    for (String namespace : store.replica().read(PolicyService::namespacesInUse)) {
+    for (String namespace : namespacesInUse(store.replica().state())) {
       if (NamespacePolicy.stored(store.now(), namespace).isEmpty()) {
         store.update(
             NamespacePolicy.KIND,
@@ -160,7 +160,7 @@ public record PolicyService(AuthStore store) {
   private static Set<String> namespacesInUse(State state) {
     Set<String> namespaces = new TreeSet<>();
     state.jobs().all().forEach(job -> namespaces.add(FullName.namespace(job.name())));
-    for (Run run : state.runs().values()) {
+    for (Run run : state.frozenRuns().all()) {
       for (int task = 0; task < run.tasks().size(); task++) {
         namespaces.add(TaskSecrets.namespaceOf(run, task));
       }

@@ -6,7 +6,6 @@ import dev.signalbox.api.v1.ConnectionServiceGrpc;
 import dev.signalbox.api.v1.DeleteConnectionRequest;
 import dev.signalbox.api.v1.ListConnectionsRequest;
 import dev.signalbox.api.v1.ListConnectionsResponse;
-import dev.signalbox.api.v1.ListDataSourcesRequest;
 import dev.signalbox.api.v1.SetConnectionRequest;
 import dev.signalbox.api.v1.SetDataSourceRequest;
 import dev.signalbox.core.access.Connection;
@@ -27,6 +26,7 @@ import dev.signalbox.server.rpc.OperationTable;
 import dev.signalbox.server.rpc.ServiceException;
 import dev.signalbox.server.service.alert.ConnectionChannels;
 import dev.signalbox.server.service.alert.Receivers;
+import dev.signalbox.server.service.common.Page;
 import dev.signalbox.server.service.common.Roles;
 import dev.signalbox.server.service.common.RunMessages;
 import dev.signalbox.spi.connection.ConnectionOption;
@@ -34,8 +34,10 @@ import dev.signalbox.spi.connection.ConnectionType;
 import dev.signalbox.spi.connection.ConnectionTypes;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -66,21 +68,21 @@ public record ConnectionService(DataSourceService sources, Receivers receivers) 
 
   private ListConnectionsResponse list(Caller caller, ListConnectionsRequest request) {
     String namespace = request.getNamespace().isEmpty() ? FullName.DEFAULT : request.getNamespace();
-    Map<String, ConnectionInfo> all = new TreeMap<>();
-    for (var each :
-        sources
-            .list(caller, ListDataSourcesRequest.newBuilder().setNamespace(namespace).build())
-            .getDataSourcesList()) {
+    NavigableMap<String, Supplier<ConnectionInfo>> all = new TreeMap<>();
+    for (String name : sources.sharedWith(caller, namespace)) {
       all.put(
-          each.getName(),
-          brief(namespace, new Connection(each.getName(), Connection.DATABASE, Map.of())).build());
+          name,
+          () -> brief(namespace, new Connection(name, Connection.DATABASE, Map.of())).build());
     }
-    stored(namespace).forEach(value -> all.put(FullName.name(value.name()), message(value)));
-    return ListConnectionsResponse.newBuilder()
-        .addAllConnections(all.values())
-        .addKinds(message(DATABASE))
-        .addAllKinds(ConnectionTypes.installed().stream().map(ConnectionService::message).toList())
-        .build();
+    stored(namespace).forEach(value -> all.put(FullName.name(value.name()), () -> message(value)));
+    Page<ConnectionInfo> page =
+        DataSourceService.page(all, request.getPageSize(), request.getPageToken());
+    var response = ListConnectionsResponse.newBuilder().addAllConnections(page.items());
+    if (request.getPageToken().isEmpty()) {
+      response.addKinds(message(DATABASE));
+      ConnectionTypes.installed().forEach(type -> response.addKinds(message(type)));
+    }
+    return response.setNextPageToken(page.nextToken()).build();
   }
 
   private Stream<SharedValue> stored(String namespace) {

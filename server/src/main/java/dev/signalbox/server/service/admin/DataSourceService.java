@@ -31,14 +31,17 @@ import dev.signalbox.server.rpc.Caller;
 import dev.signalbox.server.rpc.OperationTable;
 import dev.signalbox.server.rpc.ServiceException;
 import dev.signalbox.server.service.common.ListQueries;
+import dev.signalbox.server.service.common.Page;
 import dev.signalbox.server.service.common.Roles;
 import dev.signalbox.server.service.common.RunMessages;
 import dev.signalbox.server.service.secret.DataSources;
 import dev.signalbox.sql.split.Dialect;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** The data sources of namespaces. All calls may wait for other servers. */
@@ -52,20 +55,35 @@ public record DataSourceService(
 
   ListDataSourcesResponse list(Caller caller, ListDataSourcesRequest request) {
     String namespace = request.getNamespace().isEmpty() ? FullName.DEFAULT : request.getNamespace();
-    Roles.require(caller, Role.VIEWER, ListQueries.namespace(namespace));
-    Map<String, DataSource> all = new TreeMap<>();
-    for (String name : configured.names()) {
-      if (PolicyCheck.allowsSource(policy(namespace), List.of(name))) {
-        all.put(name, DataSource.newBuilder().setName(name).setKind(kind(name)).build());
-      }
+    NavigableMap<String, Supplier<DataSource>> all = new TreeMap<>();
+    for (String name : sharedWith(caller, namespace)) {
+      all.put(name, () -> DataSource.newBuilder().setName(name).setKind(kind(name)).build());
     }
     for (SharedValue value : replica.values().all(Kind.DATA_SOURCE)) {
       if (FullName.namespace(value.name()).equals(namespace)
           && StoredSource.of(value).isDatabase()) {
-        all.put(FullName.name(value.name()), message(value));
+        all.put(FullName.name(value.name()), () -> message(value));
       }
     }
-    return ListDataSourcesResponse.newBuilder().addAllDataSources(all.values()).build();
+    Page<DataSource> page = page(all, request.getPageSize(), request.getPageToken());
+    return ListDataSourcesResponse.newBuilder()
+        .addAllDataSources(page.items())
+        .setNextPageToken(page.nextToken())
+        .build();
+  }
+
+  /** The data sources of the server's configuration that a namespace may use. */
+  List<String> sharedWith(Caller caller, String namespace) {
+    Roles.require(caller, Role.VIEWER, ListQueries.namespace(namespace));
+    return configured.names().stream()
+        .filter(name -> PolicyCheck.allowsSource(policy(namespace), List.of(name)))
+        .toList();
+  }
+
+  static <T> Page<T> page(NavigableMap<String, Supplier<T>> all, int pageSize, String token) {
+    int size = ListQueries.pageSize(pageSize, Page.WHOLE);
+    return Page.of(all.tailMap(token, false).entrySet().stream(), size, Map.Entry::getKey)
+        .map(each -> each.getValue().get());
   }
 
   DataSource set(Caller caller, SetDataSourceRequest request) {

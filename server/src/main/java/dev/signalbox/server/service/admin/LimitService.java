@@ -3,6 +3,7 @@ package dev.signalbox.server.service.admin;
 import dev.signalbox.api.v1.DeleteQueueRequest;
 import dev.signalbox.api.v1.GetNamespaceUsageRequest;
 import dev.signalbox.api.v1.LimitServiceGrpc;
+import dev.signalbox.api.v1.ListNamespacesRequest;
 import dev.signalbox.api.v1.ListNamespacesResponse;
 import dev.signalbox.api.v1.ListQueuesRequest;
 import dev.signalbox.api.v1.ListQueuesResponse;
@@ -15,18 +16,17 @@ import dev.signalbox.core.auth.Grants;
 import dev.signalbox.core.auth.Role;
 import dev.signalbox.core.budget.StateBudget;
 import dev.signalbox.core.budget.StateKind;
+import dev.signalbox.core.collect.ByName;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.machine.Command;
 import dev.signalbox.core.machine.Decision;
-import dev.signalbox.core.queue.NamespaceCounts;
 import dev.signalbox.core.queue.NamespaceLoad;
 import dev.signalbox.core.queue.QueueCommand;
-import dev.signalbox.core.queue.QueueCounts;
 import dev.signalbox.core.queue.Quotas;
-import dev.signalbox.core.registry.RegisteredJob;
+import dev.signalbox.core.queue.RunQueue;
 import dev.signalbox.core.state.Holders;
 import dev.signalbox.core.validation.SpecCheck;
 import dev.signalbox.server.raft.replica.Proposals;
@@ -37,12 +37,13 @@ import dev.signalbox.server.rpc.OperationTable;
 import dev.signalbox.server.rpc.ServiceException;
 import dev.signalbox.server.service.common.ListQueries;
 import dev.signalbox.server.service.common.OwnWrites;
+import dev.signalbox.server.service.common.Page;
 import dev.signalbox.server.service.common.Roles;
 import dev.signalbox.wire.ResourceMessages;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -55,9 +56,8 @@ public record LimitService(ReplicatedState replica, Proposals proposals) {
     table.blocking(LimitServiceGrpc.getListQueuesMethod(), this::listQueues);
     table.blocking(LimitServiceGrpc.getDeleteQueueMethod(), this::deleteQueue);
     table.blocking(LimitServiceGrpc.getSetNamespaceMethod(), this::setNamespace);
-    table.blocking(
-        LimitServiceGrpc.getListNamespacesMethod(), (caller, request) -> listNamespaces(caller));
-    table.blocking(LimitServiceGrpc.getGetNamespaceUsageMethod(), this::getUsage);
+    table.pooled(LimitServiceGrpc.getListNamespacesMethod(), this::listNamespaces);
+    table.pooled(LimitServiceGrpc.getGetNamespaceUsageMethod(), this::getUsage);
   }
 
   public Queue setQueue(Caller caller, SetQueueRequest request) {
@@ -82,16 +82,16 @@ public record LimitService(ReplicatedState replica, Proposals proposals) {
     if (name.equals(JobSpec.QUEUE_DEFAULT)) {
       throw rejected("the queue \"default\" cannot be deleted, but its limit can be changed");
     }
-    for (RegisteredJob job : replica.jobs().all()) {
-      if (job.spec().queue().equals(name)) {
-        throw new ServiceException(
-            ErrorCode.QUEUE_IN_USE,
-            (Roles.sees(caller, job.name()) ? "job " : "")
-                + Roles.shown(caller, job.name())
-                + " runs in queue "
-                + name
-                + "; give it another queue first");
-      }
+    // The state checks this again, but cannot know whether the caller may see the job's name.
+    Optional<String> job = replica.jobs().inQueue(name).findFirst();
+    if (job.isPresent()) {
+      throw new ServiceException(
+          ErrorCode.QUEUE_IN_USE,
+          (Roles.sees(caller, job.get()) ? "job " : "")
+              + Roles.shown(caller, job.get())
+              + " runs in queue "
+              + name
+              + "; give it another queue first");
     }
     change(new QueueCommand.SetQueue(name, 0));
     return Queue.newBuilder().setName(name).build();
@@ -103,17 +103,14 @@ public record LimitService(ReplicatedState replica, Proposals proposals) {
     Predicate<String> listed =
         Roles.listed(caller, filter)
             .or(name -> filter.isEmpty() && name.equals(JobSpec.QUEUE_DEFAULT));
-    ListQueuesResponse.Builder answer = ListQueuesResponse.newBuilder();
-    for (QueueCounts queue : replica.read(state -> state.readyQueues().queueCounts())) {
-      if (queue.name().compareTo(request.getPageToken()) <= 0 || !listed.test(queue.name())) {
-        continue;
-      }
-      if (answer.getQueuesCount() == size) {
-        return answer.setNextPageToken(answer.getQueues(size - 1).getName()).build();
-      }
-      answer.addQueues(message(queue));
-    }
-    return answer.build();
+    Stream<RunQueue> rest =
+        replica.read(state -> state.readyQueues().queuesAfter(request.getPageToken())).stream()
+            .filter(queue -> queue.concurrency() > 0 && listed.test(queue.name()));
+    Page<Queue> page = Page.of(rest, size, RunQueue::name).map(LimitService::message);
+    return ListQueuesResponse.newBuilder()
+        .addAllQueues(page.items())
+        .setNextPageToken(page.nextToken())
+        .build();
   }
 
   public Namespace setNamespace(Caller caller, SetNamespaceRequest request) {
@@ -128,32 +125,35 @@ public record LimitService(ReplicatedState replica, Proposals proposals) {
     return Namespace.newBuilder().setName(name).setWeight(weight).build();
   }
 
-  public ListNamespacesResponse listNamespaces(Caller caller) {
-    TreeMap<String, NamespaceCounts> all = new TreeMap<>();
-    replica
-        .read(state -> state.readyQueues().namespaceCounts())
-        .forEach(each -> all.put(each.name(), each));
+  private ListNamespacesResponse listNamespaces(
+      Caller caller, ListNamespacesRequest request, Runnable checkpoint) {
+    record Use(ByName<NamespaceLoad> loads, Quotas quotas) {}
+    int size = ListQueries.pageSize(request.getPageSize(), Page.WHOLE);
+    Use use =
+        replica.read(
+            state ->
+                new Use(
+                    state.readyQueues().namespaces().all(), state.readyQueues().quotas().frozen()));
     StateBudget budget = replica.state().budget();
+    var names = new TreeSet<>(use.loads().names().toList());
+    use.quotas().namespaces().forEach(names::add);
     budget.namespaces().stream()
         .filter(
             name ->
                 budget.bytes(name)
                     > budget.bytes(name, StateKind.REQUEST_IDS)
                         + budget.bytes(name, StateKind.TOKENS))
-        .forEach(
-            namespace ->
-                all.computeIfAbsent(
-                    namespace,
-                    name -> new NamespaceCounts(name, NamespaceLoad.WEIGHT_DEFAULT, 0, 0)));
-    for (Quotas.Usage each : replica.read(state -> state.readyQueues().quotas().all())) {
-      all.putIfAbsent(
-          each.namespace(),
-          new NamespaceCounts(each.namespace(), NamespaceLoad.WEIGHT_DEFAULT, 0, 0));
-    }
-    all.keySet().removeIf(name -> !caller.grants().allows(Role.VIEWER, name));
-    ListNamespacesResponse.Builder answer = ListNamespacesResponse.newBuilder();
-    for (NamespaceCounts each : all.values()) {
-      Quotas.Usage usage = replica.read(state -> state.readyQueues().quotas().usage(each.name()));
+        .forEach(names::add);
+    names.removeIf(
+        name ->
+            name.compareTo(request.getPageToken()) <= 0
+                || !caller.grants().allows(Role.VIEWER, name));
+    Page<String> page = Page.of(names.stream(), size, name -> name);
+    var answer = ListNamespacesResponse.newBuilder().setNextPageToken(page.nextToken());
+    for (String name : page.items()) {
+      checkpoint.run();
+      NamespaceLoad each = use.loads().getOrDefault(name, NamespaceLoad.idle(name));
+      Quotas.Usage usage = use.quotas().usage(name);
       answer
           .addNamespacesBuilder()
           .setName(each.name())
@@ -173,7 +173,8 @@ public record LimitService(ReplicatedState replica, Proposals proposals) {
     return answer.build();
   }
 
-  private NamespaceUsage getUsage(Caller caller, GetNamespaceUsageRequest request) {
+  private NamespaceUsage getUsage(
+      Caller caller, GetNamespaceUsageRequest request, Runnable checkpoint) {
     String name = request.getNamespace();
     checkNamespace(name);
     caller.require(Role.VIEWER, name);
@@ -189,15 +190,16 @@ public record LimitService(ReplicatedState replica, Proposals proposals) {
         .addAllKinds(
             Stream.of(StateKind.values())
                 .filter(kind -> budget.bytes(name, kind) > 0)
-                .map(kind -> usage(name, kind, holdersMax))
+                .map(kind -> usage(name, kind, holdersMax, checkpoint))
                 .sorted(Comparator.comparingLong(NamespaceUsage.Kind::getBytes).reversed())
                 .toList())
         .build();
   }
 
-  private NamespaceUsage.Kind usage(String namespace, StateKind kind, int holdersMax) {
+  private NamespaceUsage.Kind usage(
+      String namespace, StateKind kind, int holdersMax, Runnable checkpoint) {
     StateBudget budget = replica.state().budget();
-    List<Holders.Holder> holders = Holders.of(replica.state(), namespace, kind);
+    List<Holders.Holder> holders = Holders.of(replica.state(), namespace, kind, checkpoint);
     var message =
         NamespaceUsage.Kind.newBuilder()
             .setName(kind.word())
@@ -217,9 +219,9 @@ public record LimitService(ReplicatedState replica, Proposals proposals) {
 
   private Queue queue(String name) {
     OwnWrites.await(replica);
-    return replica.read(state -> state.readyQueues().queueCounts()).stream()
-        .filter(queue -> queue.name().equals(name))
-        .findFirst()
+    return replica
+        .read(state -> state.queue(name))
+        .filter(queue -> queue.concurrency() > 0)
         .map(LimitService::message)
         .orElse(Queue.newBuilder().setName(name).build());
   }
@@ -257,7 +259,7 @@ public record LimitService(ReplicatedState replica, Proposals proposals) {
     return new ServiceException(ErrorCode.QUEUE_INVALID, why);
   }
 
-  private static Queue message(QueueCounts queue) {
+  private static Queue message(RunQueue queue) {
     return Queue.newBuilder()
         .setName(queue.name())
         .setConcurrency(queue.concurrency())

@@ -11,11 +11,8 @@ import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.PoolUse;
 import dev.signalbox.core.machine.Decision;
-import dev.signalbox.core.queue.Claim;
 import dev.signalbox.core.queue.Pools;
 import dev.signalbox.core.queue.QueueCommand;
-import dev.signalbox.core.registry.RegisteredJob;
-import dev.signalbox.core.state.State;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.core.validation.SpecCheck;
 import dev.signalbox.server.raft.replica.Proposals;
@@ -24,12 +21,10 @@ import dev.signalbox.server.rpc.ApiErrors;
 import dev.signalbox.server.rpc.Caller;
 import dev.signalbox.server.rpc.OperationTable;
 import dev.signalbox.server.rpc.ServiceException;
-import dev.signalbox.server.service.common.JobPools;
 import dev.signalbox.server.service.common.ListQueries;
 import dev.signalbox.server.service.common.OwnWrites;
+import dev.signalbox.server.service.common.Page;
 import dev.signalbox.server.service.common.Roles;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
@@ -40,20 +35,17 @@ public record PoolService(ReplicatedState replica, Proposals proposals) {
     table.blocking(LimitServiceGrpc.getDeletePoolMethod(), this::delete);
   }
 
-  /** All pools with their usage, by name. Needs the state's lock. */
-  public static List<Pool> all(State state) {
-    Pools pools = state.readyQueues().pools();
-    Map<String, Integer> waiting = state.readyQueues().waitingForPools();
-    return pools.sizes().entrySet().stream()
-        .map(
-            pool ->
-                Pool.newBuilder()
-                    .setName(pool.getKey())
-                    .setSlots(pool.getValue())
-                    .setUsed(pools.used(Claim.onPool(pool.getKey(), 1)))
-                    .setWaiting(waiting.getOrDefault(pool.getKey(), 0))
-                    .build())
-        .toList();
+  private Pools.Frozen pools() {
+    return replica.read(state -> state.readyQueues().pools().frozen());
+  }
+
+  private static Pool message(Pools.Usage pool) {
+    return Pool.newBuilder()
+        .setName(pool.name())
+        .setSlots(pool.slots())
+        .setUsed(pool.used())
+        .setWaiting(pool.waiting())
+        .build();
   }
 
   public static QueueCommand.SetPool command(Caller caller, SetPoolRequest request) {
@@ -70,35 +62,30 @@ public record PoolService(ReplicatedState replica, Proposals proposals) {
     int slots = request.getSlots();
     change(name, slots);
     OwnWrites.await(replica);
-    return replica.read(PoolService::all).stream()
-        .filter(pool -> pool.getName().equals(name))
-        .findFirst()
-        .orElseGet(() -> Pool.newBuilder().setName(name).setSlots(slots).build());
+    Pools.Frozen pools = pools();
+    return message(
+        pools.sizes().has(name) ? pools.usage(name) : new Pools.Usage(name, slots, 0, 0));
   }
 
   private ListPoolsResponse list(Caller caller, ListPoolsRequest request) {
     int size = ListQueries.pageSize(request.getPageSize(), ListQueries.PAGE_MAX);
     Predicate<String> listed = Roles.listed(caller, ListQueries.namespace(request.getNamespace()));
-    List<Pool> found =
-        replica.read(PoolService::all).stream()
-            .filter(pool -> pool.getName().compareTo(request.getPageToken()) > 0)
-            .filter(pool -> listed.test(pool.getName()))
-            .toList();
+    var rest = pools().after(request.getPageToken()).filter(pool -> listed.test(pool.name()));
+    Page<Pool> page = Page.of(rest, size, Pools.Usage::name).map(PoolService::message);
     return ListPoolsResponse.newBuilder()
-        .addAllPools(found.subList(0, Math.min(size, found.size())))
-        .setNextPageToken(found.size() > size ? found.get(size - 1).getName() : "")
+        .addAllPools(page.items())
+        .setNextPageToken(page.nextToken())
         .build();
   }
 
   public Pool delete(Caller caller, DeletePoolRequest request) {
     String name = editable(caller, request.getName());
-    for (RegisteredJob job : replica.jobs().all()) {
-      if (JobPools.of(job.spec()).contains(name)) {
-        throw new ServiceException(
-            ErrorCode.POOL_IN_USE,
-            "pool %s is used by %s; change or delete that job first"
-                .formatted(Quoting.quote(name), Roles.shown(caller, job.name())));
-      }
+    Optional<String> job = replica.jobs().usingPool(name).findFirst();
+    if (job.isPresent()) {
+      throw new ServiceException(
+          ErrorCode.POOL_IN_USE,
+          "pool %s is used by %s; change or delete that job first"
+              .formatted(Quoting.quote(name), Roles.shown(caller, job.get())));
     }
     change(name, -1);
     return Pool.newBuilder().setName(name).build();

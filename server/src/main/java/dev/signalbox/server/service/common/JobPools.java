@@ -2,8 +2,6 @@ package dev.signalbox.server.service.common;
 
 import dev.signalbox.core.auth.Role;
 import dev.signalbox.core.error.ErrorCode;
-import dev.signalbox.core.job.JobSpec;
-import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.state.State;
 import dev.signalbox.core.text.Quoting;
@@ -16,14 +14,6 @@ import java.util.Optional;
 public final class JobPools {
   private JobPools() {}
 
-  public static List<String> of(JobSpec job) {
-    return job.allTasks().stream()
-        .map(task -> task.get(TaskOption.POOL).name())
-        .filter(name -> !name.isEmpty())
-        .distinct()
-        .toList();
-  }
-
   public static void requireRole(Caller caller, Role role, String pool) {
     Roles.require(caller, role, pool, "the tasks would use the pool " + pool);
   }
@@ -33,8 +23,7 @@ public final class JobPools {
     return pools.stream()
         .filter(
             pool ->
-                state.level().has(Feature.POOLS)
-                    && !state.readyQueues().pools().sizes().containsKey(pool))
+                state.level().has(Feature.POOLS) && !state.readyQueues().pools().sizes().has(pool))
         .findFirst();
   }
 

@@ -150,8 +150,7 @@ public record RepairService(RunFinder runs, Proposals proposals, QueryPool queri
 
   private void begin(List<BackfillOrder> orders) {
     ReplicatedState replica = runs.replica();
-    Optional<Decision.Rejected> rejection =
-        replica.read(state -> BackfillDecisions.rejection(state, orders));
+    Optional<Decision.Rejected> rejection = BackfillDecisions.rejection(replica.state(), orders);
     if (rejection.isPresent()) {
       throw ApiErrors.rejected(rejection.get());
     }

@@ -136,8 +136,7 @@ public record BackfillService(ReplicatedState replica, JobService jobs, RunHisto
       throw ApiErrors.noLeader();
     }
     List<BackfillOrder> all = Stream.concat(Stream.of(first), downstream.stream()).toList();
-    Optional<Decision.Rejected> rejection =
-        replica.read(state -> BackfillDecisions.rejection(state, all));
+    Optional<Decision.Rejected> rejection = BackfillDecisions.rejection(replica.state(), all);
     if (rejection.isPresent()) {
       throw ApiErrors.rejected(rejection.get());
     }

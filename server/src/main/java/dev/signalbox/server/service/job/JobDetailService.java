@@ -41,10 +41,12 @@ public record JobDetailService(JobService jobs) {
     table.blocking(JobServiceGrpc.getGetGraphMethod(), this::graph);
     table.blocking(JobServiceGrpc.getDiffMethod(), this::diff);
     table.blocking(JobServiceGrpc.getPreviewScheduleMethod(), this::previewSchedule);
-    table.blocking(
+    table.pooled(
         JobServiceGrpc.getListUpcomingMethod(),
-        (caller, request) ->
-            new UpcomingTimes(jobs.replica(), System.currentTimeMillis()).list(caller, request));
+        (caller, request, checkpoint) ->
+            jobs.replica()
+                .read(state -> new UpcomingTimes(state, System.currentTimeMillis()))
+                .list(caller, request, checkpoint));
     table.blocking(
         JobServiceGrpc.getGetSchemaMethod(),
         (_, _) -> JobFileSchema.newBuilder().setText(JobSchema.text()).build());

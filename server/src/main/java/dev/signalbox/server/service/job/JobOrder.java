@@ -17,9 +17,9 @@ import java.util.function.Function;
  * @param position gives a job's unique sort key
  */
 record JobOrder(Function<RegisteredJob, String> position, Comparator<String> direction) {
-  static JobOrder parse(String order, UpcomingTimes upcoming) {
+  static JobOrder parse(String order, UpcomingTimes upcoming, JobResults results) {
     boolean descending = order.startsWith("-");
-    JobResults results = upcoming.replica().state().results();
+
     Function<RegisteredJob, String> position =
         switch (descending ? order.substring(1) : order) {
           case "", "name" -> RegisteredJob::name;

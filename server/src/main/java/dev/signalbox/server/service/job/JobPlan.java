@@ -153,8 +153,8 @@ final class JobPlan {
           if (before.filter(old -> old.spec().queue().equals(job.spec().queue())).isEmpty()) {
             Roles.requireQueue(caller, use, job.spec().queue());
           }
-          List<String> approved = before.map(old -> JobPools.of(old.spec())).orElse(List.of());
-          JobPools.of(job.spec()).stream()
+          List<String> approved = before.map(old -> old.spec().pools()).orElse(List.of());
+          job.spec().pools().stream()
               .filter(pool -> !approved.contains(pool))
               .forEach(pool -> JobPools.requireRole(caller, use, pool));
           Roles.requireDatasets(caller, DatasetEdge.of(job.spec()));
@@ -170,7 +170,7 @@ final class JobPlan {
   }
 
   List<String> pools() {
-    return wanted.values().stream().flatMap(job -> JobPools.of(job.spec()).stream()).toList();
+    return wanted.values().stream().flatMap(job -> job.spec().pools().stream()).toList();
   }
 
   private List<String> nestedJobsAfterwards(String job) {

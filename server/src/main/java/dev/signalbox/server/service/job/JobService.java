@@ -47,7 +47,6 @@ import dev.signalbox.server.rpc.Caller;
 import dev.signalbox.server.rpc.OperationTable;
 import dev.signalbox.server.rpc.ServiceException;
 import dev.signalbox.server.service.common.JobPools;
-import dev.signalbox.server.service.common.ListQueries;
 import dev.signalbox.server.service.common.Roles;
 import dev.signalbox.server.service.common.RunMessages;
 import dev.signalbox.server.service.file.BlobPermits;
@@ -55,16 +54,12 @@ import dev.signalbox.wire.SpecMessages;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.zip.GZIPInputStream;
 
@@ -78,7 +73,7 @@ public record JobService(
     table.deferred(JobServiceGrpc.getApplyMethod(), this::apply);
     table.blocking(JobServiceGrpc.getPlanMethod(), this::plan);
     table.blocking(JobServiceGrpc.getGetMethod(), this::get);
-    table.blocking(JobServiceGrpc.getListMethod(), this::list);
+    table.pooled(JobServiceGrpc.getListMethod(), this::list);
     table.deferred(JobServiceGrpc.getPauseMethod(), this::pause);
     table.deferred(JobServiceGrpc.getDeleteMethod(), this::delete);
   }
@@ -349,40 +344,14 @@ public record JobService(
             + job.latest().number());
   }
 
-  public ListJobsResponse list(Caller caller, ListJobsRequest request) {
-    int size = ListQueries.pageSize(request.getPageSize(), ListQueries.PAGE_MAX);
-    Predicate<String> listed = Roles.listed(caller, ListQueries.namespace(request.getNamespace()));
-    String search = request.getSearch().toLowerCase(Locale.ROOT);
-    ListJobsResponse.Builder answer = ListJobsResponse.newBuilder();
-    UpcomingTimes upcoming = new UpcomingTimes(replica, System.currentTimeMillis());
-    Set<String> behind = request.getWaiting() ? upcoming.behind(listed) : Set.of();
-    JobOrder order = JobOrder.parse(request.getOrder(), upcoming);
-    SmallestItems<Map.Entry<String, RegisteredJob>> page =
-        new SmallestItems<>(Map.Entry.comparingByKey(order.direction()), size);
-    JobRegistry all = replica.jobs();
-    Iterator<RegisteredJob> next = all.after("").iterator();
-    while (next.hasNext()) {
-      RegisteredJob job = next.next();
-      if (!listed.test(job.name())) {
-        if (job.name().contains("/")) {
-          // Jobs are sorted by namespace, so skip the rest of this namespace.
-          next = all.after(FullName.namespace(job.name()) + "/" + Character.MAX_VALUE).iterator();
-        }
-      } else if (job.name().toLowerCase(Locale.ROOT).contains(search)
-          && job.metadata().matches(request.getOwner(), request.getTagsList())
-          && (!request.getPaused() || job.paused())
-          && (!request.getFailing() || result(job).failures() > 0)
-          && (!request.getWaiting() || waits(job, behind))) {
-        answer.setTotal(answer.getTotal() + 1);
-        String position = order.position().apply(job);
-        if (order.isAfter(position, request.getPageToken())) {
-          page.add(Map.entry(position, job));
-        }
-      }
+  public ListJobsResponse list(Caller caller, ListJobsRequest request, Runnable checkpoint) {
+    JobList.Found found = new JobList(replica, this::waits).find(caller, request, checkpoint);
+    var answer = ListJobsResponse.newBuilder().setTotal(found.total());
+    for (RegisteredJob job : found.page().items()) {
+      checkpoint.run();
+      answer.addJobs(listed(job));
     }
-    var sorted = page.sorted();
-    sorted.forEach(entry -> answer.addJobs(listed(entry.getValue())));
-    return answer.setNextPageToken(page.added() > size ? sorted.getLast().getKey() : "").build();
+    return answer.setNextPageToken(found.page().nextToken()).build();
   }
 
   /** A page of jobs with long descriptions would exceed gRPC's default limit of 4 MiB. */
@@ -396,9 +365,8 @@ public record JobService(
     return replica.state().results().of(job.name());
   }
 
-  private boolean waits(RegisteredJob job, Set<String> behind) {
-    return (behind.contains(job.name()) && !delay(job).waitsFor().isEmpty())
-        || triggerWaitsFor(job).isPresent();
+  private boolean waits(RegisteredJob job, boolean isBehind) {
+    return (isBehind && !delay(job).waitsFor().isEmpty()) || triggerWaitsFor(job).isPresent();
   }
 
   private Optional<String> triggerWaitsFor(RegisteredJob job) {

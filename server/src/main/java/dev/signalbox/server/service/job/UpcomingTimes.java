@@ -3,22 +3,22 @@ package dev.signalbox.server.service.job;
 import dev.signalbox.api.v1.ListUpcomingRequest;
 import dev.signalbox.api.v1.ListUpcomingResponse;
 import dev.signalbox.api.v1.UpcomingJob;
-import dev.signalbox.core.job.FullName;
+import dev.signalbox.core.collect.ByName;
+import dev.signalbox.core.collect.SortedTree;
 import dev.signalbox.core.registry.Schedule;
 import dev.signalbox.core.schedule.Plan;
 import dev.signalbox.core.schedule.Tick;
 import dev.signalbox.core.state.State;
 import dev.signalbox.jobfile.schedule.ScheduleTimes;
 import dev.signalbox.jobfile.schedule.ScheduleWords;
-import dev.signalbox.server.raft.replica.ReplicatedState;
 import dev.signalbox.server.rpc.Caller;
 import dev.signalbox.server.service.common.ListQueries;
 import dev.signalbox.server.service.common.Roles;
 import dev.signalbox.server.service.common.RunMessages;
 import java.util.Comparator;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -27,54 +27,77 @@ import java.util.function.Predicate;
  * Finds the jobs that are scheduled next. The state already has each schedule's next times, so cron
  * rules are evaluated only for the jobs in the response, and for schedules that are behind.
  */
-record UpcomingTimes(ReplicatedState replica, long nowMs) {
+final class UpcomingTimes {
   private static final int HOURS_DEFAULT = 12;
   private static final int HOURS_MAX = 366 * 24;
   private static final int JOBS_DEFAULT = 20;
   private static final int TIMES_MAX = 48;
-  private static final int PLANS_PER_LOCK = 500;
 
   private record Next(long timeMs, Plan plan) {}
 
-  ListUpcomingResponse list(Caller caller, ListUpcomingRequest request) {
+  private final ByName<Plan> plans;
+  private final SortedTree<Plan> byTick;
+  private final long clockMs;
+  private final long nowMs;
+
+  /** The last result for each set of cron rules, which many schedules share. */
+  private final Map<List<String>, Next> computed = new HashMap<>();
+
+  /** Takes constant time, and needs the state's lock. */
+  UpcomingTimes(State state, long nowMs) {
+    plans = state.plans().frozen();
+    byTick = state.plans().frozenByTick();
+    clockMs = Math.max(nowMs, state.clockMs());
+    this.nowMs = nowMs;
+  }
+
+  ListUpcomingResponse list(Caller caller, ListUpcomingRequest request, Runnable checkpoint) {
     int hours = ListQueries.count("hours", request.getHours(), HOURS_DEFAULT, HOURS_MAX);
+    int limit = ListQueries.count("limit", request.getLimit(), JOBS_DEFAULT, ListQueries.PAGE_MAX);
     long endMs = nowMs + TimeUnit.HOURS.toMillis(hours);
     SmallestItems<Next> soonest =
         new SmallestItems<>(
-            Comparator.comparingLong(Next::timeMs).thenComparing(next -> next.plan().job()),
-            ListQueries.count("limit", request.getLimit(), JOBS_DEFAULT, ListQueries.PAGE_MAX));
-    forEachPlan(
-        Roles.listed(caller, ListQueries.namespace(request.getNamespace())),
+            Comparator.comparingLong(Next::timeMs).thenComparing(next -> next.plan().job()), limit);
+    Consumer<Plan> consider =
         plan -> {
+          checkpoint.run();
           long timeMs = nextMs(plan);
           if (timeMs <= endMs) {
             soonest.add(new Next(timeMs, plan));
           }
-        });
-    return ListUpcomingResponse.newBuilder()
-        .setTotal(soonest.added())
-        .addAllJobs(soonest.sorted().stream().map(next -> message(next, endMs)).toList())
-        .build();
+        };
+    int beyondLimit = 0;
+    if (request.getNamespace().isEmpty() && Roles.seesAll(caller)) {
+      // After the schedules that are behind, the index has the order of the response.
+      int behind = byTick.countWhile(plan -> plan.firstTickMs() <= nowMs);
+      int inPeriod = byTick.countWhile(plan -> plan.firstTickMs() <= endMs);
+      beyondLimit = Math.max(0, inPeriod - behind - limit);
+      byTick.stream().limit(inPeriod - beyondLimit).forEach(consider);
+    } else {
+      Predicate<String> listed =
+          Roles.listed(caller, ListQueries.namespace(request.getNamespace()));
+      ListedNames.after("", plans::after, Plan::job, listed).forEach(consider);
+    }
+    var response = ListUpcomingResponse.newBuilder().setTotal(soonest.added() + beyondLimit);
+    for (Next next : soonest.sorted()) {
+      checkpoint.run();
+      response.addJobs(message(next, endMs));
+    }
+    return response.build();
   }
 
-  /** The jobs that may have an overdue scheduled run. */
-  Set<String> behind(Predicate<String> listed) {
-    long clockMs = Math.max(nowMs, replica.read(State::clockMs));
-    Set<String> jobs = new HashSet<>();
-    forEachPlan(
-        listed,
-        plan -> {
-          if (plan.waits()
-              || (!plan.ticks().isEmpty() && plan.ticks().getFirst().timeMs() <= clockMs)) {
-            jobs.add(plan.job());
-          }
-        });
-    return jobs;
+  /** Whether the job may have an overdue scheduled run. */
+  boolean isBehind(String job) {
+    Plan plan = plans.get(job);
+    return plan != null
+        && (plan.waits()
+            || (!plan.ticks().isEmpty() && plan.ticks().getFirst().timeMs() <= clockMs));
   }
 
   /** The job's first scheduled time after now, or {@link Plan#NEVER}. */
   long nextMs(String job) {
-    return replica.read(state -> state.plans().get(job)).map(this::nextMs).orElse(Plan.NEVER);
+    Plan plan = plans.get(job);
+    return plan == null ? Plan.NEVER : nextMs(plan);
   }
 
   private long nextMs(Plan plan) {
@@ -89,23 +112,13 @@ record UpcomingTimes(ReplicatedState replica, long nowMs) {
     if (plan.knownMs() >= plan.schedule().endMs()) {
       return Plan.NEVER;
     }
-    List<Tick> found = new ScheduleTimes(plan.schedule()).after(nowMs, 1).ticks();
-    return found.isEmpty() ? Plan.NEVER : found.getFirst().timeMs();
-  }
-
-  private void forEachPlan(Predicate<String> listed, Consumer<Plan> action) {
-    List<Plan> page = plansAfter("");
-    while (!page.isEmpty()) {
-      page.stream().filter(plan -> listed.test(plan.job())).forEach(action);
-      String last = page.getLast().job();
-      // Jobs are sorted by namespace, so skip the rest of an unlisted namespace.
-      boolean skip = !listed.test(last) && last.contains("/");
-      page = plansAfter(skip ? FullName.namespace(last) + "/" + Character.MAX_VALUE : last);
+    Next known = computed.get(plan.schedule().cron());
+    if (known == null || !known.plan().schedule().hasTimesOf(plan.schedule())) {
+      List<Tick> found = new ScheduleTimes(plan.schedule()).after(nowMs, 1).ticks();
+      known = new Next(found.isEmpty() ? Plan.NEVER : found.getFirst().timeMs(), plan);
+      computed.put(plan.schedule().cron(), known);
     }
-  }
-
-  private List<Plan> plansAfter(String job) {
-    return replica.read(state -> state.plans().after(job, PLANS_PER_LOCK));
+    return known.timeMs();
   }
 
   private static UpcomingJob message(Next next, long endMs) {

@@ -9,7 +9,6 @@ import dev.signalbox.api.v1.ListRequest;
 import dev.signalbox.api.v1.ListResponse;
 import dev.signalbox.core.approval.Approvals;
 import dev.signalbox.core.run.Run;
-import dev.signalbox.core.run.RunState;
 import dev.signalbox.server.raft.replica.RunHistory;
 import dev.signalbox.server.raft.search.RunFilter;
 import dev.signalbox.server.raft.search.RunRow;
@@ -35,7 +34,7 @@ public record AttentionService(RunService reads) {
 
   public void register(OperationTable table) {
     table.blocking(AttentionServiceGrpc.getListFailuresMethod(), this::failures);
-    table.blocking(AttentionServiceGrpc.getListApprovalsMethod(), this::approvals);
+    table.pooled(AttentionServiceGrpc.getListApprovalsMethod(), this::approvals);
   }
 
   /** Groups failures by job, so that a job that fails every minute does not hide the others. */
@@ -86,13 +85,15 @@ public record AttentionService(RunService reads) {
     }
   }
 
-  ListApprovalsResponse approvals(Caller caller, ListApprovalsRequest request) {
+  ListApprovalsResponse approvals(
+      Caller caller, ListApprovalsRequest request, Runnable checkpoint) {
     int limit = limit("limit", request.getLimit());
     Predicate<String> listed = Roles.listed(caller, ListQueries.namespace(request.getNamespace()));
     var response = ListApprovalsResponse.newBuilder();
     int total = 0;
-    for (Run run : reads.runs().replica().state().runs().values()) {
-      if (run.state() != RunState.RUNNING || !listed.test(run.spec().name())) {
+    for (Run run : reads.runs().replica().state().frozenRuns().started().asCollection()) {
+      checkpoint.run();
+      if (!listed.test(run.spec().name())) {
         continue;
       }
       for (int task = 0; task < run.spec().tasks().size(); task++) {

@@ -10,9 +10,10 @@ import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.schedule.Delay;
 import dev.signalbox.core.schedule.ScheduleDecisions;
-import dev.signalbox.core.state.State;
 import dev.signalbox.server.raft.replica.ReplicatedState;
 import dev.signalbox.server.rpc.Caller;
+import dev.signalbox.server.rpc.Presence;
+import dev.signalbox.server.rpc.ReadPool;
 import dev.signalbox.server.service.common.Roles;
 import dev.signalbox.server.service.common.RunFinder;
 import dev.signalbox.server.service.common.RunMessages;
@@ -22,8 +23,8 @@ import java.time.Instant;
 import java.util.List;
 
 /** Says what a run waits for. */
-record Explanations(RunFinder runs, Suspensions suspensions) {
-  WhyResponse why(Caller caller, GetRequest request) {
+record Explanations(RunFinder runs, Suspensions suspensions, ReadPool reads) {
+  WhyResponse why(Caller caller, Presence client, GetRequest request) {
     ReplicatedState replica = runs.replica();
     Delay delay =
         RunReference.isJob(request.getRun()) && Roles.sees(caller, request.getRun())
@@ -55,7 +56,7 @@ record Explanations(RunFinder runs, Suspensions suspensions) {
           .setText("its workflow is suspended: signalbox resume " + run.id())
           .setStalled(true);
     }
-    for (Reason reason : replica.read(state -> reasons(caller, state, run.id()))) {
+    for (Reason reason : reads.run(client, checkpoint -> reasons(caller, run.id(), checkpoint))) {
       WhyResponse.Reason.Builder message =
           answer
               .addReasonsBuilder()
@@ -71,10 +72,14 @@ record Explanations(RunFinder runs, Suspensions suspensions) {
     return answer.build();
   }
 
-  private static List<Reason> reasons(Caller caller, State state, RunId id) {
-    return state
-        .run(id)
-        .map(run -> Reasons.of(state, run, job -> Roles.sees(caller, job)))
+  private List<Reason> reasons(Caller caller, RunId id, Runnable checkpoint) {
+    ReplicatedState replica = runs.replica();
+    return replica
+        .read(state -> state.run(id))
+        .map(
+            run ->
+                Reasons.of(
+                    replica.state(), run, job -> Roles.sees(caller, job), replica, checkpoint))
         .orElse(List.of());
   }
 }

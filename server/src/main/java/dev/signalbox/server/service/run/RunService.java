@@ -5,7 +5,6 @@ import dev.signalbox.api.v1.JobStatus;
 import dev.signalbox.api.v1.ListRequest;
 import dev.signalbox.api.v1.ListResponse;
 import dev.signalbox.api.v1.SignalboxGrpc;
-import dev.signalbox.api.v1.WhyResponse;
 import dev.signalbox.core.approval.Approvals;
 import dev.signalbox.core.auth.Role;
 import dev.signalbox.core.dataset.trigger.RunStarts;
@@ -54,7 +53,11 @@ public record RunService(
   public void register(OperationTable table) {
     table.nonBlocking(SignalboxGrpc.getStatusMethod(), fromMemory(this::statusNow, this::status));
     table.nonBlocking(SignalboxGrpc.getGetMethod(), fromMemory(this::getNow, this::get));
-    table.blocking(SignalboxGrpc.getWhyMethod(), this::why);
+    var explanations = new Explanations(runs, rules.suspensions(), table.reads());
+    table.nonBlocking(
+        SignalboxGrpc.getWhyMethod(),
+        (call, request) ->
+            call.offload(() -> explanations.why(call.caller(), call.client(), request)));
     table.nonBlocking(
         SignalboxGrpc.getListMethod(),
         (call, request) -> call.offload(() -> list(call.caller(), request, call.sizing())));
@@ -89,10 +92,6 @@ public record RunService(
       throw ApiErrors.noSuchRun(request.getRun());
     }
     return run.map(RunMessages::status).orElseGet(RunMessages::gone);
-  }
-
-  public WhyResponse why(Caller caller, GetRequest request) {
-    return new Explanations(runs, rules.suspensions()).why(caller, request);
   }
 
   /** A live run, from memory: never blocks. Empty if the run is not live, or is large. */

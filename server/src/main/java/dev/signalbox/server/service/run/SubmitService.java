@@ -286,7 +286,7 @@ public final class SubmitService {
     }
     PolicyRules.requireSources(replica.state(), rules.pinning().engines(), job);
     Submission started = submission.withStartedBy(Roles.author(caller, ""));
-    List<String> pools = JobPools.of(job);
+    List<String> pools = job.pools();
     if (approvedQueue.isEmpty()) {
       pools.forEach(pool -> JobPools.requireRole(caller, Role.RUNNER, pool));
     }

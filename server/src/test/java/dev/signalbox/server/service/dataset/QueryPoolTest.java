@@ -8,6 +8,7 @@ import dev.signalbox.core.dataset.DatasetRequest;
 import dev.signalbox.core.report.Announcement;
 import dev.signalbox.server.rpc.Caller;
 import dev.signalbox.server.rpc.Presence;
+import dev.signalbox.server.rpc.ReadPool;
 import dev.signalbox.server.service.FakeReplica;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -22,7 +23,7 @@ class QueryPoolTest {
   private final FakeReplica replica = new FakeReplica();
   private final AtomicLong nanos = new AtomicLong();
   private final QueryPool pool =
-      new QueryPool(replica, 1, () -> nanos.addAndGet(QueryPool.SLICE_NS));
+      new QueryPool(replica, new ReadPool(1, () -> nanos.addAndGet(ReadPool.SLICE_NS)));
 
   private void update() {
     var update = new DatasetRequest.Announce(Announcement.of("sales"), "test", "");

@@ -147,7 +147,9 @@ final class BrokenJobFilesTest {
       assertThat(rejected.getMessage()).as(text).matches("(?s)SB-JOB-4[0-9]{2}: bad:[0-9]+:.*");
     }
     assertThat(
-            runs.jobs().list(Caller.ANONYMOUS, ListJobsRequest.getDefaultInstance()).getJobsCount())
+            runs.jobs()
+                .list(Caller.ANONYMOUS, ListJobsRequest.getDefaultInstance(), () -> {})
+                .getJobsCount())
         .isZero();
   }
 

@@ -9,13 +9,18 @@ import dev.signalbox.api.v1.ListJobsRequest;
 import dev.signalbox.api.v1.ListUpcomingRequest;
 import dev.signalbox.api.v1.ListUpcomingResponse;
 import dev.signalbox.api.v1.UpcomingJob;
+import dev.signalbox.core.auth.Grants;
 import dev.signalbox.core.auth.Role;
+import dev.signalbox.core.schedule.Plan;
+import dev.signalbox.core.schedule.ScheduleCommand;
+import dev.signalbox.jobfile.schedule.ScheduleTimes;
 import dev.signalbox.server.rpc.Caller;
 import dev.signalbox.server.rpc.ServiceLimits;
 import dev.signalbox.server.service.FakeReplica;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -24,8 +29,9 @@ final class JobListsTest {
   private static final Caller CALLER = Caller.ANONYMOUS;
   private static final long MIDNIGHT_MS = Instant.parse("2099-01-01T00:00:00Z").toEpochMilli();
 
+  private final FakeReplica replica = new FakeReplica();
   private final JobService jobs =
-      new FakeReplica().service(ServiceLimits.DEFAULT, Thread::startVirtualThread).jobs();
+      replica.service(ServiceLimits.DEFAULT, Thread::startVirtualThread).jobs();
 
   private void apply(String name, String keys) {
     apply(name, keys, Map.of());
@@ -41,7 +47,7 @@ final class JobListsTest {
     var request = ListJobsRequest.newBuilder().setOrder(order).setPageSize(2);
     StringBuilder names = new StringBuilder();
     do {
-      var page = jobs.list(CALLER, request.build());
+      var page = jobs.list(CALLER, request.build(), () -> {});
       page.getJobsList().forEach(job -> names.append(job.getName()));
       request.setPageToken(page.getNextPageToken());
     } while (!request.getPageToken().isEmpty());
@@ -49,10 +55,11 @@ final class JobListsTest {
   }
 
   private ListUpcomingResponse upcoming(String namespace, int limit) {
-    return new UpcomingTimes(jobs.replica(), MIDNIGHT_MS)
+    return new UpcomingTimes(jobs.replica().state(), MIDNIGHT_MS)
         .list(
             CALLER,
-            ListUpcomingRequest.newBuilder().setNamespace(namespace).setLimit(limit).build());
+            ListUpcomingRequest.newBuilder().setNamespace(namespace).setLimit(limit).build(),
+            () -> {});
   }
 
   @Test
@@ -80,6 +87,62 @@ final class JobListsTest {
         .map(job -> job.getJob() + " " + job.getTimesCount() + " " + job.hasLastTime())
         .containsExactly("often 48 true", "early 2 false");
     assertThat(Timestamps.toString(found.getJobs(0).getLastTime())).endsWith("T04:59:00Z");
+  }
+
+  @Test
+  void theIndexOfUpcomingJobsAgreesWithAScanOfTheirNamespace() {
+    var random = new Random(Long.getLong("signalbox.seed", 0));
+    replica.pass(MIDNIGHT_MS - 6 * 3_600_000);
+    for (int n = 0; n < 40; n++) {
+      apply(
+          "j" + n,
+          "schedule: {cron: 0 %d * * *, timezone: %s}\npaused: %s"
+              .formatted(random.nextInt(24), n % 2 == 0 ? "UTC" : "Asia/Tokyo", n % 9 == 0));
+    }
+    // Some schedules have no computed times, and the first time of others has passed.
+    for (Plan plan : replica.state().plans().needsTicks(30)) {
+      var found = new ScheduleTimes(plan.schedule()).next(plan, replica.state().clockMs(), 2);
+      var _ =
+          replica.apply(
+              new ScheduleCommand.PlanTicks(
+                  plan.job(), plan.knownMs(), found.ticks(), found.untilMs()));
+    }
+
+    for (int limit : List.of(1, 5, 100)) {
+      assertThat(upcoming("", limit)).isEqualTo(upcoming("default", limit));
+    }
+    assertThat(upcoming("", 100).getJobsList())
+        .hasSizeGreaterThan(10)
+        .hasSize(
+            (int)
+                replica.jobs().all().stream()
+                    .filter(
+                        job ->
+                            !job.paused()
+                                && !new ScheduleTimes(job.schedule())
+                                    .between(MIDNIGHT_MS + 1, MIDNIGHT_MS + 12 * 3_600_000, 1)
+                                    .isEmpty())
+                    .count());
+  }
+
+  @Test
+  void aPageWithoutFiltersHasTheJobsAndTheTotalOfASearch() {
+    List.of("a/j1", "a/j2", "a-b/j", "b/j1", "b/j2", "b/j3", "bj", "j")
+        .forEach(job -> apply(job, ""));
+    var member = new Caller(Caller.Kind.USER, "ann", "t", Grants.of(Role.VIEWER, "b"));
+    for (Caller caller : List.of(CALLER, member)) {
+      for (String namespace :
+          caller.equals(member) ? List.of("", "b") : List.of("", "a", "default")) {
+        var request = ListJobsRequest.newBuilder().setNamespace(namespace).setPageSize(2);
+        do {
+          var page = jobs.list(caller, request.build(), () -> {});
+          assertThat(page.getTotal()).isGreaterThan(1);
+          assertThat(page)
+              .isEqualTo(jobs.list(caller, request.clone().setSearch("j").build(), () -> {}));
+          request.setPageToken(page.getNextPageToken());
+        } while (!request.getPageToken().isEmpty());
+      }
+    }
   }
 
   @Test

@@ -74,7 +74,7 @@ final class JobServiceTest {
         .containsExactly("CREATE c", "DELETE b");
     assertThat(apply(next)).isEqualTo(planned);
     assertThat(planned.getUnchanged()).isEqualTo(1);
-    assertThat(jobs.list(CALLER, ListJobsRequest.getDefaultInstance()).getJobsList())
+    assertThat(jobs.list(CALLER, ListJobsRequest.getDefaultInstance(), () -> {}).getJobsList())
         .extracting(KeptJob::getName)
         .containsExactly("a", "c");
   }
@@ -92,7 +92,9 @@ final class JobServiceTest {
 
   private List<String> names(String namespace) {
     ListJobsRequest request = ListJobsRequest.newBuilder().setNamespace(namespace).build();
-    return jobs.list(CALLER, request).getJobsList().stream().map(KeptJob::getName).toList();
+    return jobs.list(CALLER, request, () -> {}).getJobsList().stream()
+        .map(KeptJob::getName)
+        .toList();
   }
 
   @Test
@@ -221,7 +223,8 @@ final class JobServiceTest {
         .isEqualTo("SB-JOB-406");
     assertThat(rejected(files("a", "{sql: x, datasource: 'mysql://ann:secret@host/db'}")).text())
         .contains("the URL may contain a password");
-    assertThat(jobs.list(CALLER, ListJobsRequest.getDefaultInstance()).getJobsCount()).isZero();
+    assertThat(jobs.list(CALLER, ListJobsRequest.getDefaultInstance(), () -> {}).getJobsCount())
+        .isZero();
   }
 
   @Test
