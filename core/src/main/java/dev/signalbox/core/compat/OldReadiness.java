@@ -46,6 +46,11 @@ final class OldReadiness {
     }
 
     @Override
+    public boolean boundsGrowth() {
+      return false;
+    }
+
+    @Override
     public boolean skipsInboxesAtQuota() {
       return false;
     }

@@ -21,6 +21,7 @@ public final class DatasetCodec {
   private static final int INBOX_WITH_COPIES = 2;
   private static final int INBOX = 5;
   private static final int INBOX_WITH_KEY = 10;
+  private static final int DEFERRED_KEYS = 19;
 
   /** The values that have occurred so far, numbered from 1. */
   private static final class Table<T> {
@@ -70,6 +71,10 @@ public final class DatasetCodec {
       case OffTimes times -> times.write(out);
       case Parts parts -> parts.write(out);
       case ScheduleChange change -> change.write(out);
+      case Forgotten forgotten -> forgotten.write(out);
+      case DeletedDataset deleted -> deleted.write(out);
+      case UnregisteredJob job -> job.write(out);
+      case DeferredKeys change -> write(change, out);
     }
   }
 
@@ -88,11 +93,31 @@ public final class DatasetCodec {
         case Parts.KIND -> Parts.read(in);
         case ScheduleChange.KIND -> ScheduleChange.read(in);
         case OffTimes.KIND -> OffTimes.read(in);
+        case Forgotten.KIND -> Forgotten.read(in);
+        case DeletedDataset.KIND -> DeletedDataset.read(in);
+        case UnregisteredJob.KIND -> UnregisteredJob.read(in);
+        case DEFERRED_KEYS -> readDeferred(in);
         default -> throw new ByteReader.MalformedException("a dataset record of kind " + kind);
       };
     } catch (IllegalArgumentException e) {
       throw new ByteReader.MalformedException("an invalid dataset record", e);
     }
+  }
+
+  private static void write(DeferredKeys change, ByteWriter out) {
+    out.u8(DEFERRED_KEYS).varint(change.number()).u8(change.kind().ordinal()).string(change.job());
+    write(change.update(), out, DatasetUpdate::write).bool(change.update().backfill());
+    out.varint(change.detail()).strings(change.keys(), change.keys().size());
+  }
+
+  private static DeferredKeys readDeferred(ByteReader in) {
+    return new DeferredKeys(
+        in.varint(),
+        in.oneOf(DeferredKeys.Kind.values()),
+        in.string(),
+        readPending(in, DatasetUpdate::read, true),
+        in.varint(),
+        in.strings());
   }
 
   private void write(Inbox inbox, ByteWriter out) {

@@ -2,7 +2,19 @@ package dev.signalbox.core.dataset;
 
 /** An immutable part of {@link Datasets}, which is replaced as a whole. */
 public sealed interface DatasetRecord
-    permits Dataset, Inbox, Freshness, ReportedUse, Hold, OffTimes, Profile, Parts, ScheduleChange {
+    permits Dataset,
+        Inbox,
+        Freshness,
+        ReportedUse,
+        Hold,
+        OffTimes,
+        Profile,
+        Parts,
+        ScheduleChange,
+        Forgotten,
+        DeletedDataset,
+        UnregisteredJob,
+        DeferredKeys {
   /** The full name of the dataset or job that it is about. */
   String name();
 }

@@ -10,6 +10,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +28,10 @@ public class DatasetRecords {
   volatile ByName<ScheduleChange> scheduleChanges = ByName.empty();
   volatile ByName<OffTimes> offTimes = ByName.empty();
   volatile ByName<Profile> profiles = ByName.empty();
+  volatile ByName<Forgotten> forgotten = ByName.empty();
+  volatile ByName<DeletedDataset> deleted = ByName.empty();
+  volatile ByName<UnregisteredJob> unregistered = ByName.empty();
+  volatile List<DeferredKeys> deferred = List.of();
   volatile DatasetGraph reportedGraph = DatasetGraph.NONE;
   final Holds holds;
   final PartIndex parts;
@@ -48,6 +53,10 @@ public class DatasetRecords {
     copy.scheduleChanges = scheduleChanges;
     copy.offTimes = offTimes;
     copy.profiles = profiles;
+    copy.forgotten = forgotten;
+    copy.deleted = deleted;
+    copy.unregistered = unregistered;
+    copy.deferred = deferred;
     copy.reportedGraph = reportedGraph;
     return copy;
   }
@@ -69,6 +78,43 @@ public class DatasetRecords {
 
   public PartIndex parts() {
     return parts;
+  }
+
+  /** What limits have removed from the facts of a job, or else of a dataset. */
+  public List<Forgotten> forgotten(boolean ofJob, String name) {
+    String prefix = Forgotten.prefix(ofJob, name);
+    return forgotten.between(prefix, prefix + "!").toList();
+  }
+
+  public Stream<Forgotten> forgotten() {
+    return forgotten.after("").stream();
+  }
+
+  /** The changes that have yet to reach some keys, oldest first. There are usually none. */
+  public List<DeferredKeys> deferred() {
+    return deferred;
+  }
+
+  /** Whether a change of such a kind has yet to reach the key of this job or dataset. */
+  public boolean isDeferred(Predicate<DeferredKeys.Kind> kind, String name, String key) {
+    for (DeferredKeys change : deferred) {
+      if (kind.test(change.kind()) && change.name().equals(name) && change.concerns(key)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  public Optional<DeletedDataset> deleted(String name) {
+    return Optional.ofNullable(deleted.get(name));
+  }
+
+  public Optional<UnregisteredJob> unregistered(String job) {
+    return Optional.ofNullable(unregistered.get(job));
+  }
+
+  public int unregisteredCount() {
+    return unregistered.size();
   }
 
   Optional<ScheduleChange> scheduleChange(String job) {
@@ -234,6 +280,11 @@ public class DatasetRecords {
     holds.all().forEach(all::add);
     parts.all().forEach(all::add);
     all.addAll(scheduleChanges.after(""));
+    all.addAll(forgotten.after(""));
+    deleted("").ifPresent(all::add);
+    all.addAll(deleted.after(""));
+    all.addAll(unregistered.after(""));
+    all.addAll(deferred);
     return all;
   }
 }

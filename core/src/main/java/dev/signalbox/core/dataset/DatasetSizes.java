@@ -41,7 +41,17 @@ public final class DatasetSizes {
     return switch (record) {
       case Freshness limit -> limit.job();
       case Hold hold -> hold.job();
-      case Dataset _, Inbox _, ReportedUse _, OffTimes _, Profile _, Parts _, ScheduleChange _ ->
+      case Dataset _,
+          Inbox _,
+          ReportedUse _,
+          OffTimes _,
+          Profile _,
+          Parts _,
+          ScheduleChange _,
+          Forgotten _,
+          DeletedDataset _,
+          UnregisteredJob _,
+          DeferredKeys _ ->
           record.name();
     };
   }
@@ -62,6 +72,9 @@ public final class DatasetSizes {
           case Hold hold -> WINDOW_BYTES + of(hold.repaired());
           case Parts parts -> SERIES_BYTES * parts.coverage().series().size() + parts.log().bytes();
           case ScheduleChange _ -> WINDOW_BYTES;
+          case Forgotten _, DeletedDataset _ -> 0;
+          case UnregisteredJob job -> HeapSize.of(job.datasets());
+          case DeferredKeys change -> HeapSize.of(change.keys());
           case OffTimes times -> WINDOW_BYTES * times.spans().size();
           case Profile profile -> 2 * profile.bytes() + RECORD_BYTES * profile.history().size();
         };

@@ -7,6 +7,7 @@ import dev.signalbox.core.collect.ByName;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.registry.DatasetEdge;
 import dev.signalbox.core.registry.DatasetGraph;
+import dev.signalbox.core.schedule.DataWindow;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -19,6 +20,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The replicated state of datasets, with the indexes that only decisions need. */
 // Only one thread writes. The fields are volatile for the readers.
@@ -50,6 +52,15 @@ public final class Datasets extends DatasetRecords {
   private final NavigableSet<String> incompleteOffTimes = new TreeSet<>();
   private final Map<String, Long> profileBytes = new TreeMap<>();
   private long bytes;
+
+  final KeyIndexes keys = new KeyIndexes();
+  final NavigableSet<DeletedDataset> deletedByAge =
+      new TreeSet<>(
+          Comparator.comparingLong(DeletedDataset::timeMs).thenComparing(DeletedDataset::name));
+  private final NavigableSet<UnregisteredJob> unregisteredByAge =
+      new TreeSet<>(
+          Comparator.comparingLong(UnregisteredJob::sinceMs).thenComparing(UnregisteredJob::name));
+  private final Map<String, Integer> unregisteredUsers = new TreeMap<>();
 
   public Datasets(StateBudget budget) {
     super(new Holds(), new PartIndex());
@@ -86,6 +97,59 @@ public final class Datasets extends DatasetRecords {
     return fresh.isEmpty() ? Optional.empty() : Optional.of(fresh.first());
   }
 
+  /** When the state of the {@link #oldestUnregistered} job expires, on the log's clock. */
+  public long nextExpiryMs() {
+    long keptMs =
+        unregistered.size() > UnregisteredJob.COUNT_MAX
+            ? UnregisteredJob.SHORTEST_MS
+            : UnregisteredJob.LONGEST_MS;
+    return unregistered.isEmpty() ? Long.MAX_VALUE : oldestUnregistered().sinceMs() + keptMs;
+  }
+
+  public UnregisteredJob oldestUnregistered() {
+    return unregisteredByAge.first();
+  }
+
+  /** The number of deleted jobs that named the dataset, and have not expired. */
+  public int unregisteredUsers(String dataset) {
+    return unregisteredUsers.getOrDefault(dataset, 0);
+  }
+
+  /** The jobs that have written a dataset or failed to, with repeats. */
+  public Stream<String> writers() {
+    return Stream.concat(keys.sharesByJob.owners(), holds.failedJobs());
+  }
+
+  public Stream<String> writtenBy(String job) {
+    return keys.writtenBy(job);
+  }
+
+  /** The job's keys that have no pending updates, and may have had a run for the window. */
+  public Stream<Inbox> idleInboxes(String job, @Nullable DataWindow window) {
+    long fromMs =
+        window == null ? Long.MIN_VALUE : window.tick().fromMs() - WindowIndex.DATE_SLACK_MS;
+    return keys.idleInboxes.from(job, fromMs).map(key -> inbox(job, key));
+  }
+
+  /** The most pairs of key and writer in one dataset. Any thread may call this. */
+  public int mostDatasetKeys() {
+    return keys.sharesByAge.largest();
+  }
+
+  /** The most keys for which one job remembers runs. Any thread may call this. */
+  public int mostJobKeys() {
+    return Math.max(keys.runsByAge.largest(), keys.idleInboxes.largest());
+  }
+
+  /** The number of the dataset's next update. */
+  public long nextNumber(String name) {
+    return 1
+        + get(name)
+            .map(dataset -> dataset.last().number())
+            .or(() -> deleted(name).or(() -> deleted("")).map(DeletedDataset::version))
+            .orElse(0L);
+  }
+
   /** The dataset as it is after the update. Nothing is stored yet. */
   public Dataset updated(
       DatasetUpdate update, Coverage coverage, boolean fresh, LimitRules limits) {
@@ -114,21 +178,13 @@ public final class Datasets extends DatasetRecords {
   /** Stores the record in place of an earlier one, or removes it. */
   public void change(DatasetRecord record, boolean removed) {
     switch (record) {
-      case Dataset dataset -> {
-        Dataset before = datasets.get(dataset.name());
-        datasets = replace(datasets, dataset.name(), dataset, removed);
-        if (before != null) {
-          byAge.remove(before);
-          bytes -= before.bytes();
-        }
-        if (!removed) {
-          byAge.add(dataset);
-          bytes += dataset.bytes();
-        }
-      }
+      case Dataset dataset -> change(dataset, removed);
       case Inbox inbox -> change(inbox, removed);
-      case Parts own ->
-          DatasetSizes.charge(budget, parts.change(own, removed), removed ? null : own);
+      case Parts own -> change(own, removed);
+      case Forgotten lost -> forgotten = replace(forgotten, lost.id(), lost, removed);
+      case DeletedDataset gone -> change(gone, removed);
+      case UnregisteredJob job -> change(job, removed);
+      case DeferredKeys change -> change(change, removed);
       case ScheduleChange change ->
           scheduleChanges = replace(scheduleChanges, change.name(), change, removed);
       case Profile profile -> change(profile, removed);
@@ -161,10 +217,73 @@ public final class Datasets extends DatasetRecords {
     }
   }
 
+  private void change(Dataset dataset, boolean removed) {
+    Dataset before = datasets.get(dataset.name());
+    datasets = replace(datasets, dataset.name(), dataset, removed);
+    if (before != null) {
+      byAge.remove(before);
+      bytes -= before.bytes();
+    }
+    if (!removed) {
+      byAge.add(dataset);
+      bytes += dataset.bytes();
+    }
+  }
+
+  /** Removing the parts of a whole dataset also removes its shares, faster than one by one. */
+  private void change(Parts own, boolean removed) {
+    Parts before = parts.change(own, removed);
+    DatasetSizes.charge(budget, before, removed ? null : own);
+    keys.change(own, before, removed);
+    if (removed && own.key().isEmpty() && own.job().isEmpty()) {
+      for (Parts share : parts.removeShares(own.dataset())) {
+        DatasetSizes.charge(budget, share, null);
+        keys.change(share, share, true);
+      }
+    }
+  }
+
+  /**
+   * These are bounded for the cluster, and not charged, so that a deletion frees all its memory.
+   */
+  private void change(DeletedDataset gone, boolean removed) {
+    deleted(gone.name()).ifPresent(deletedByAge::remove);
+    deleted = deleted.with(gone.name(), removed ? null : gone);
+    if (!removed && !gone.name().isEmpty()) {
+      deletedByAge.add(gone);
+    }
+  }
+
+  /** Not charged either, because no command deletes them. */
+  private void change(UnregisteredJob job, boolean removed) {
+    UnregisteredJob before = unregistered.get(job.name());
+    unregistered = unregistered.with(job.name(), removed ? null : job);
+    if (before != null) {
+      unregisteredByAge.remove(before);
+      before
+          .datasets()
+          .forEach(
+              name -> unregisteredUsers.merge(name, -1, (old, by) -> old == 1 ? null : old + by));
+    }
+    if (!removed) {
+      unregisteredByAge.add(job);
+      job.datasets().forEach(name -> unregisteredUsers.merge(name, 1, Integer::sum));
+    }
+  }
+
+  private void change(DeferredKeys change, boolean removed) {
+    SortedMap<Long, DeferredKeys> all = new TreeMap<>();
+    deferred.forEach(each -> all.put(each.number(), each));
+    DeferredKeys before = removed ? all.remove(change.number()) : all.put(change.number(), change);
+    DatasetSizes.charge(budget, before, removed ? null : change);
+    deferred = List.copyOf(all.values());
+  }
+
   private void change(Inbox inbox, boolean removed) {
     Inbox before = inbox(inbox.name(), inbox.key());
     Inbox after = removed ? Inbox.empty(inbox.name(), inbox.key()) : inbox;
     pending.change(before, after);
+    keys.change(before, after);
     inboxes = replace(inboxes, inbox.id(), inbox, after.isEmpty());
     include(due, inbox.id(), after.due());
     byWake.remove(before);

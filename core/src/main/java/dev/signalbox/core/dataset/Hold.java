@@ -35,6 +35,9 @@ public record Hold(
   static final int KIND = 6;
   static final int WITH_KEY = 12;
 
+  /** The value of {@code work} that no run repeats. */
+  private static final long MERGED = -1;
+
   /** Ordinals are part of the disk format. */
   public enum Phase {
     QUEUED,
@@ -54,6 +57,46 @@ public record Hold(
 
   public boolean hasFailed() {
     return phase == Phase.FAILED || phase == Phase.FAILED_EARLY;
+  }
+
+  /**
+   * Whether this stands for several old failures, from its run on, and blocks all windows from
+   * their first to their last. Only a user or a new snapshot ends it.
+   */
+  public boolean isMerged() {
+    return work == MERGED;
+  }
+
+  /** Either both have a window, or neither has. */
+  Hold mergedWith(Hold later, String commonKey) {
+    DataWindow span = window;
+    if (window != null && later.window != null) {
+      span =
+          later.window.tick().fromMs() < window.tick().fromMs()
+              ? later.window.through(window)
+              : window.through(later.window);
+    }
+    return new Hold(
+        dataset,
+        span,
+        run,
+        job,
+        Phase.FAILED,
+        triggers || later.triggers,
+        sinceUpdate,
+        Coverage.NONE,
+        commonKey,
+        MERGED,
+        Math.max(failedMs, later.failedMs));
+  }
+
+  /** Merged hours can be as long as days, which {@link DataWindow#overlaps} compares by date. */
+  boolean overlaps(DataWindow other) {
+    return window != null
+        && (other.overlaps(window)
+            || (isMerged()
+                && window.unitMs() == other.unitMs()
+                && window.within(other).isPresent()));
   }
 
   public Hold in(Phase next, long update) {

@@ -14,9 +14,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Indexes all runs' unfinished dataset writes. Readers need the state's lock, or a copy. */
 public final class Holds {
-  /** The most failed dataset writes recorded per namespace. The oldest are evicted first. */
-  static final int FAILED_MAX = 50_000;
-
   private static final Comparator<Hold> BY_RUN =
       Comparator.comparingLong(Hold::run)
           .thenComparing(Hold::dataset)
@@ -33,6 +30,10 @@ public final class Holds {
   private static final Comparator<Hold> BY_TIME =
       Comparator.comparing(Hold::job).thenComparingLong(Holds::timeMs).thenComparing(BY_RUN);
 
+  private static final SortedTree<Hold> NO_MERGED =
+      SortedTree.empty(
+          Comparator.comparing(Hold::name).thenComparing(Hold::key).thenComparing(BY_RUN));
+
   private static final WindowIndex<Hold> NONE = WindowIndex.empty(Hold::window, BY_RUN);
 
   private ByName<WindowIndex<Hold>> queued = ByName.empty();
@@ -40,7 +41,9 @@ public final class Holds {
   private ByName<WindowIndex<Hold>> ofWholeJob = ByName.empty();
   private ByName<WindowIndex<Hold>> waiting = ByName.empty();
   private ByName<WindowIndex<Hold>> failedByJob = ByName.empty();
-  private ByName<SortedTree<Hold>> failedByNamespace = ByName.empty();
+  // These two are volatile for the metrics.
+  private volatile ByName<SortedTree<Hold>> failedByNamespace = ByName.empty();
+  private volatile ByName<SortedTree<Hold>> mergedByNamespace = ByName.empty();
   private SortedTree<Hold> byRun = SortedTree.empty(BY_RUN);
   private SortedTree<Hold> byKey = SortedTree.empty(BY_KEY);
   private SortedTree<Hold> failedByTime = SortedTree.empty(BY_TIME);
@@ -54,6 +57,7 @@ public final class Holds {
     copy.waiting = waiting;
     copy.failedByJob = failedByJob;
     copy.failedByNamespace = failedByNamespace;
+    copy.mergedByNamespace = mergedByNamespace;
     copy.byRun = byRun;
     copy.byKey = byKey;
     copy.failedByTime = failedByTime;
@@ -140,7 +144,9 @@ public final class Holds {
   private static Stream<Hold> near(WindowIndex<Hold> index, @Nullable DataWindow window) {
     return window == null
         ? index.items().stream()
-        : Stream.concat(index.withoutWindow(), index.overlapping(window));
+        : Stream.concat(
+            index.withoutWindow(),
+            index.near(window.range(1)).filter(each -> each.overlaps(window)));
   }
 
   /** Each hold is indexed by its name, and by its name and key. */
@@ -188,13 +194,39 @@ public final class Holds {
     return Objects.requireNonNull(hold.window()).tick().timeMs();
   }
 
-  /** The oldest failed write, to be evicted if the job's namespace has too many. */
-  public Optional<Hold> surplus(String job) {
-    return Optional.ofNullable(failedByNamespace.get(FullName.namespace(job)))
-        .filter(failed -> failed.size() > FAILED_MAX)
+  Stream<String> failedJobs() {
+    return failedByJob.names();
+  }
+
+  /** The namespace's oldest failed write, if it has too many. Merged ones do not count. */
+  Optional<Hold> surplus(String namespace, int max) {
+    return Optional.ofNullable(failedByNamespace.get(namespace))
+        .filter(failed -> failed.size() > max)
         .flatMap(failed -> failed.stream().findFirst());
   }
 
+  /** The most failed writes in one namespace, merged or not. Any thread may call this. */
+  public int mostFailures(boolean merged) {
+    return (merged ? mergedByNamespace : failedByNamespace)
+        .after("").stream().mapToInt(SortedTree::size).max().orElse(0);
+  }
+
+  int mergedCount(String namespace) {
+    return mergedByNamespace.getOrDefault(namespace, NO_MERGED).size();
+  }
+
+  /** The merged failures of a job or dataset, from this key on. */
+  public Stream<Hold> merged(String namespace, String name, String fromKey) {
+    return mergedByNamespace
+        .getOrDefault(namespace, NO_MERGED)
+        .from(
+            each ->
+                each.name().compareTo(name) < 0
+                    || (each.name().equals(name) && each.key().compareTo(fromKey) < 0))
+        .takeWhile(each -> each.name().equals(name));
+  }
+
+  @SuppressWarnings("NonAtomicVolatileUpdate") // Only one thread writes.
   void change(Hold hold, boolean removed) {
     // A renamed job's hold is indexed under its former name.
     find(hold).filter(old -> !old.job().equals(hold.job())).ifPresent(old -> change(old, true));
@@ -214,11 +246,20 @@ public final class Holds {
     }
     if (hold.hasFailed()) {
       failedByJob = index(failedByJob, hold.job(), hold, removed);
-      String namespace = FullName.namespace(hold.job());
-      SortedTree<Hold> all = failedByNamespace.getOrDefault(namespace, SortedTree.empty(BY_RUN));
-      all = removed ? all.without(hold) : all.with(hold);
-      failedByNamespace = failedByNamespace.with(namespace, all.size() == 0 ? null : all);
+      failedByNamespace =
+          byNamespace(
+              failedByNamespace, SortedTree.empty(BY_RUN), hold, removed || hold.isMerged());
+      mergedByNamespace =
+          byNamespace(mergedByNamespace, NO_MERGED, hold, removed || !hold.isMerged());
     }
+  }
+
+  private static ByName<SortedTree<Hold>> byNamespace(
+      ByName<SortedTree<Hold>> index, SortedTree<Hold> none, Hold hold, boolean removed) {
+    String namespace = FullName.namespace(hold.job());
+    SortedTree<Hold> old = index.getOrDefault(namespace, none);
+    SortedTree<Hold> next = removed ? old.without(hold) : old.with(hold);
+    return index.with(namespace, next.size() == 0 ? null : next);
   }
 
   private static ByName<WindowIndex<Hold>> indexByKey(

@@ -5,7 +5,10 @@ import dev.signalbox.core.registry.JobDatasets;
 import dev.signalbox.core.registry.JobRegistry;
 import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.registry.Schedule;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Keeps the dataset state in line with the registered jobs. */
 public final class JobChanges {
@@ -23,7 +26,7 @@ public final class JobChanges {
     boolean facts = step.state().recordingRules().recordsVersions();
     if (job != null && !former.equals(name) && before.get(former).isPresent()) {
       if (facts) {
-        renamed(step, former, name);
+        renamed(step, before, former, name);
       }
       if (facts
           || (!keys.trigger().isNone()
@@ -34,7 +37,7 @@ public final class JobChanges {
     JobDatasets earlier =
         before.get(name).map(old -> old.schedule().datasets()).orElse(JobDatasets.NONE);
     if (job != null && (facts || (!earlier.trigger().isNone() && !keys.trigger().isNone()))) {
-      refit(step, job, datasets.inboxesOf(name));
+      refit(step, job, toRefit(datasets, name));
     } else if (facts || !earlier.trigger().isNone()) {
       datasets.inboxesOf(name).forEach(inbox -> DatasetsChanged.remove(step, inbox));
     }
@@ -42,6 +45,10 @@ public final class JobChanges {
       datasets.parts().runs(name).toList().forEach(runs -> DatasetsChanged.remove(step, runs));
     }
     if (job == null) {
+      datasets.forgotten(true, name).forEach(old -> DatasetsChanged.remove(step, old));
+      datasets.deferred().stream()
+          .filter(change -> !change.kind().writes() && change.job().equals(name))
+          .forEach(old -> DatasetsChanged.remove(step, old));
       datasets.reportedBy(name).ifPresent(old -> DatasetsChanged.remove(step, old));
       datasets.scheduleChange(name).ifPresent(old -> DatasetsChanged.remove(step, old));
       if (!datasets.inbox(name).isEmpty() && step.state().recordingRules().tracksWork()) {
@@ -54,6 +61,42 @@ public final class JobChanges {
         .filter(_ -> !schedule.equals(before.get(former).orElseThrow().schedule()))
         .ifPresent(old -> old.rescheduled(step, schedule));
     FreshnessAlerts.configure(step, name, earlier.freshness(), keys.freshness());
+  }
+
+  /** Deletes a dataset's updates, parts and failures. Returns the number of its records. */
+  public static int deleteDataset(Step<? extends DatasetView> step, String name) {
+    Datasets datasets = step.state().datasets();
+    List<DatasetRecord> records =
+        new ArrayList<>(datasets.holds().begunOn(name, "", null).filter(Hold::hasFailed).toList());
+    Optional<Dataset> dataset = datasets.get(name);
+    dataset.ifPresent(records::add);
+    datasets.profile(name).ifPresent(records::add);
+    if (datasets
+        .parts()
+        .whole(name)
+        .or(() -> datasets.parts().shares(name).findAny())
+        .isPresent()) {
+      records.add(Parts.empty(name, "", ""));
+    }
+    records.addAll(datasets.forgotten(false, name));
+    datasets.deferred().stream()
+        .filter(change -> change.kind().writes() && change.name().equals(name))
+        .forEach(records::add);
+    int keys = datasets.parts().keyedCount(name);
+    records.forEach(old -> DatasetsChanged.remove(step, old));
+    dataset
+        .filter(_ -> step.state().recordingRules().boundsGrowth())
+        .ifPresent(old -> DeletedDataset.record(step, old));
+    return records.size() + keys;
+  }
+
+  /**
+   * Only inboxes with entries can change. Storing one of the others still checks the due triggers.
+   */
+  private static List<Inbox> toRefit(Datasets datasets, String job) {
+    Stream<Inbox> first =
+        datasets.inboxes.between(job, job + "!").limit(1).filter(each -> each.size() == 0);
+    return Stream.concat(first, datasets.waitingInboxes(job, "")).toList();
   }
 
   /** Fits the inboxes to the job. Entries with a key are of no use without it, and vice versa. */
@@ -71,19 +114,31 @@ public final class JobChanges {
   }
 
   /** Moves a renamed job's failures and parts, so that its later runs count as the same work. */
-  private static void renamed(Step<? extends DatasetView> step, String from, String to) {
+  private static void renamed(
+      Step<? extends DatasetView> step, JobRegistry before, String from, String to) {
     Datasets datasets = step.state().datasets();
     PartIndex index = datasets.parts();
-    datasets
-        .holds()
-        .all()
-        .filter(hold -> hold.job().equals(from))
+    // A job with live runs cannot be renamed, except for those under its former names.
+    Stream<Hold> live =
+        before.get(from).orElseThrow().metadata().formerNames().stream()
+            .flatMap(name -> step.state().runsOf(name).stream())
+            .flatMap(run -> datasets.holds().ofRun(run.id().value()).stream());
+    Stream.concat(live.filter(hold -> hold.job().equals(from)), datasets.holds().failuresOf(from))
         .toList()
         .forEach(hold -> DatasetsChanged.store(step, hold.ofJob(to)));
-    for (Parts parts : index.all().filter(each -> each.job().equals(from)).toList()) {
+    Stream<Parts> shares =
+        datasets.keys.sharesByJob.of(from).stream()
+            .flatMap(each -> index.share(each.name(), each.detail(), from).stream());
+    for (Parts parts : Stream.concat(shares, index.runs(from)).toList()) {
       DatasetsChanged.remove(step, parts);
       DatasetsChanged.store(step, parts.ofJob(to));
     }
+    for (Forgotten old : datasets.forgotten(true, from)) {
+      DatasetsChanged.store(step, new Forgotten(old.kind(), true, to, old.count(), old.untilMs()));
+    }
+    datasets.deferred().stream()
+        .filter(change -> change.job().equals(from))
+        .forEach(change -> DatasetsChanged.store(step, change.ofJob(to)));
     datasets.offTimes(from).ifPresent(times -> DatasetsChanged.store(step, times.named(to)));
   }
 }

@@ -90,7 +90,8 @@ public class JobWindows {
     boolean catchesUp = lineage.kindOfJob(job.name()).catchesUp();
     boolean replaces = lineage.kindOfJob(job.name()) == DatasetKind.SNAPSHOT;
     if (marked(job, key, replaces ? null : window)
-        .anyMatch(part -> replaces || (window == null) == (part.window() == null))) {
+            .anyMatch(part -> replaces || (window == null) == (part.window() == null))
+        || state.datasets().isDeferred(DeferredKeys.Kind.OUTDATE::equals, job.name(), key)) {
       return true;
     }
     boolean ran = window == null || hasRun(job, key, window);

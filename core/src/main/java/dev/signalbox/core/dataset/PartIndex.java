@@ -155,6 +155,16 @@ public final class PartIndex {
     return before.orElse(null);
   }
 
+  /** Removes all of the dataset's shares, and returns them. */
+  @SuppressWarnings("NonAtomicVolatileUpdate") // As above.
+  List<Parts> removeShares(String dataset) {
+    List<Parts> all = shares(dataset).toList();
+    all.forEach(share -> ofDatasets = ofDatasets.without(share));
+    keyed = keyed.with(dataset, null);
+    spans = spans.with(dataset, null);
+    return all;
+  }
+
   private static Optional<Span> span(Parts share) {
     return share.coverage().span().map(window -> new Span(window, share.key(), share.job()));
   }

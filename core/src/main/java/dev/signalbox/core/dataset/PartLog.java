@@ -200,9 +200,36 @@ public record PartLog(List<Chunk> chunks, long longestMs) {
         longestMs);
   }
 
-  /** Drops the earliest chunk, unless it is the only one. */
-  PartLog trimmed() {
-    return chunks.size() < 2 ? this : new PartLog(chunks.subList(1, chunks.size()), longestMs);
+  /** A cheap test: if false, no part overlaps the window. */
+  public boolean endsAfter(DataWindow window) {
+    long slackMs = window.unitMs() == DataWindow.DAY_MS ? WindowIndex.DATE_SLACK_MS : 0;
+    return !chunks.isEmpty() && endMs() > window.tick().fromMs() - slackMs;
+  }
+
+  boolean isNewestCurrent() {
+    return !chunks.isEmpty()
+        && !(chunks.getLast().hasOutdated() && newest().orElseThrow().outdated());
+  }
+
+  /** The start of the first window. */
+  long startMs() {
+    return chunks.isEmpty() ? Long.MIN_VALUE : chunks.getFirst().firstMs();
+  }
+
+  /** The latest end of a window, or 0. */
+  long endMs() {
+    long endMs = 0;
+    for (Chunk chunk : chunks) {
+      endMs = Math.max(endMs, chunk.untilMs());
+    }
+    return endMs;
+  }
+
+  /** Whether the limit has dropped outdated parts, to make room in the {@code later} version. */
+  boolean losesOutdatedIn(PartLog later) {
+    return later.chunks.size() == CHUNKS_MAX
+        && later.startMs() > startMs()
+        && outdated().limit(1).anyMatch(part -> windowOf(part).tick().fromMs() < later.startMs());
   }
 
   private PartLog rewritten(DataWindow near, Consumer<List<Part>> change) {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * @param whole the last part without a window
- * @param version the highest of all parts
+ * @param version the highest of all parts. For a job's key, its last run, since feature level 7
  */
 public record Parts(
     String dataset,
@@ -56,6 +56,16 @@ public record Parts(
     return log.hasOutdated() || (whole != null && whole.outdated());
   }
 
+  /** Whether the window had parts that are older than all in the log. */
+  boolean hasDropped(DataWindow window) {
+    return window.tick().fromMs() < log.startMs()
+        && coverage.overlaps(window)
+        && coverage
+            .first()
+            .orElseThrow()
+            .endsBefore(PartLog.windowOf(log.all().findFirst().orElseThrow()));
+  }
+
   /** The part of exactly this window. */
   public Optional<Part> at(@Nullable DataWindow window) {
     return window == null
@@ -83,6 +93,10 @@ public record Parts(
 
   public Parts with(Coverage other) {
     return new Parts(dataset, key, job, other, log, whole, version);
+  }
+
+  Parts usedBy(long run) {
+    return new Parts(dataset, key, job, coverage, log, whole, Math.max(version, run));
   }
 
   Parts ofJob(String other) {

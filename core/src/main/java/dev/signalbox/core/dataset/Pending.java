@@ -32,7 +32,21 @@ public record Pending(
   }
 
   public static Pending scheduled(DataWindow window) {
-    return new Pending("", window, List.of(), 0, List.of(), false);
+    return empty("", window);
+  }
+
+  public static Pending of(DatasetUpdate update, List<String> causes) {
+    return new Pending(
+        update.dataset(),
+        update.content().window(),
+        List.of(update),
+        1,
+        causes,
+        update.producer().backfill());
+  }
+
+  public static Pending empty(String dataset, @Nullable DataWindow window) {
+    return new Pending(dataset, window, List.of(), 0, List.of(), false);
   }
 
   public boolean isScheduled() {

@@ -18,6 +18,14 @@ public class RecordingRules {
     return 100_000;
   }
 
+  /**
+   * Whether failures, keys and the state of deleted jobs are bounded without hiding a problem, and
+   * a change of many keys is spread over several log entries.
+   */
+  public boolean boundsGrowth() {
+    return true;
+  }
+
   public Optional<DataWindow> windowOf(Map<String, String> params) {
     return DataWindow.ofRun(params);
   }

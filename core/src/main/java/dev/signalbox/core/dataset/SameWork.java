@@ -72,6 +72,9 @@ public final class SameWork {
 
   /** Whether the run has the failed one's job and parameters. Keys and windows are not compared. */
   public static boolean repeats(DatasetView state, Hold failed, Run run) {
+    if (failed.isMerged()) {
+      return false;
+    }
     String job = job(state, run);
     if (failed.job().equals(job)) {
       return failed.work() == 0

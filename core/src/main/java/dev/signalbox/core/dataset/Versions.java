@@ -1,10 +1,8 @@
 package dev.signalbox.core.dataset;
 
-import dev.signalbox.core.budget.StateBudget;
 import dev.signalbox.core.job.DatasetKind;
 import dev.signalbox.core.machine.Step;
 import dev.signalbox.core.registry.RegisteredJob;
-import dev.signalbox.core.registry.RunKeys;
 import dev.signalbox.core.run.Origin;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunInputs;
@@ -12,7 +10,6 @@ import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.schedule.DataWindow;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -39,65 +36,108 @@ public final class Versions {
         .orElseGet(() -> Parts.empty(dataset, "", "").with(state.datasets().coverage(dataset)));
   }
 
-  /** Stores a dataset's parts, within the limit of keys and the state budget. */
+  /** Stores the parts of a dataset or job, within the limit of keys. */
   public static void store(Step<? extends DatasetView> step, Parts parts) {
-    DatasetView state = step.state();
-    PartIndex index = state.datasets().parts();
-    boolean full = !state.budget().fits(parts.name(), 0, StateBudget.Purpose.GROWTH);
-    if (!parts.key().isEmpty()
-        && (full || index.keyedCount(parts.dataset()) >= 2 * RunKeys.COUNT_MAX)
-        && index.share(parts.dataset(), parts.key(), parts.job()).isEmpty()) {
-      index
-          .shares(parts.dataset())
-          .filter(each -> !each.key().isEmpty())
-          .min(Comparator.comparingLong(Parts::version))
-          .ifPresent(oldest -> DatasetsChanged.remove(step, oldest));
+    PartIndex index = step.state().datasets().parts();
+    String key = parts.key();
+    if (parts.dataset().isEmpty()) {
+      Parts old = index.runs(parts.job(), key);
+      if (!key.isEmpty() && old.coverage().equals(Coverage.NONE) && old.whole() == null) {
+        KeyLimits.beforeRuns(step, parts.job());
+      }
+      if (old.log().losesOutdatedIn(parts.log())) {
+        loseOutdated(step, parts.job(), parts.log().startMs());
+      }
+    } else if (!key.isEmpty() && index.share(parts.dataset(), key, parts.job()).isEmpty()) {
+      KeyLimits.beforeShare(step, parts.dataset());
     }
-    DatasetsChanged.store(step, full ? parts.with(parts.log().trimmed(), parts.whole()) : parts);
+    DatasetsChanged.store(step, parts);
   }
 
-  /** Records an update that is about to be stored. One from outside counts for every writer. */
+  private static void loseOutdated(Step<? extends DatasetView> step, String job, long untilMs) {
+    if (step.state().recordingRules().boundsGrowth()) {
+      Forgotten.add(step, Forgotten.Kind.OUTDATED, true, job, untilMs);
+    }
+  }
+
+  /**
+   * Records an update that is about to be stored. One from outside counts for every writer. If it
+   * has no key, the caller must also {@link #recordFor record it for} each key.
+   */
   public static void record(Step<? extends DatasetView> step, DatasetUpdate update, String job) {
     PartIndex index = step.state().datasets().parts();
     String dataset = update.dataset();
     String key = update.key();
-    var part = new Part(update.content().window(), update.number(), update.producer().run(), false);
-    List<Parts> changed = new ArrayList<>(List.of(whole(step.state(), dataset)));
-    if (job.isEmpty()) {
-      (key.isEmpty() ? index.shares(dataset) : index.shares(dataset, key))
-          .filter(each -> key.isEmpty() || key.equals(each.key()))
-          .forEach(changed::add);
+    record(step, update, whole(step.state(), dataset));
+    if (job.isEmpty() && (key.isEmpty() || index.hasKey(dataset, key))) {
+      recordFor(step, update, key);
+    } else {
+      record(step, update, index.share(dataset, key, job).orElse(Parts.empty(dataset, key, job)));
     }
-    if (!job.isEmpty() || (!key.isEmpty() && changed.size() == 1)) {
-      changed.add(index.share(dataset, key, job).orElse(Parts.empty(dataset, key, job)));
-    }
-    changed.forEach(
-        each -> store(step, each.with(part, update.timeMs(), step.state().recordingRules())));
   }
 
-  /** Marks the runs that have read an earlier version of the part. */
-  public static void updated(
-      Step<? extends DatasetView> step, String dataset, String key, @Nullable DataWindow window) {
-    DatasetView state = step.state();
-    Lineage lineage = state.lineage();
-    for (String job : lineage.consumersOf(dataset)) {
-      boolean newestOnly = readsWhole(lineage, job, dataset);
-      for (Parts runs : runsFor(state, job, key)) {
-        PartLog log = runs.log();
-        Part whole = runs.whole();
-        Optional<DataWindow> affected =
-            newestOnly
-                ? log.newest().map(PartLog::windowOf).filter(own -> affects(window, own))
-                : Optional.ofNullable(window);
-        Parts next =
-            runs.with(
-                affected.map(log::withOutdated).orElse(log),
-                (whole != null && (window == null || log.chunks().isEmpty()))
-                    ? whole.outdated(true)
-                    : whole);
-        if (!next.equals(runs)) {
-          DatasetsChanged.store(step, next);
-        }
+  /** Records an update from outside for all writers of the key, unless a later one came first. */
+  public static void recordFor(Step<? extends DatasetView> step, DatasetUpdate update, String key) {
+    DataWindow window = update.content().window();
+    PartIndex index = step.state().datasets().parts();
+    (key.isEmpty() ? index.shares(update.dataset()) : index.shares(update.dataset(), key))
+        .takeWhile(each -> each.key().equals(key))
+        .filter(
+            each ->
+                each.version() < update.number()
+                    || each.at(window).filter(part -> part.version() > update.number()).isEmpty())
+        .toList()
+        .forEach(each -> record(step, update, each));
+  }
+
+  private static void record(Step<? extends DatasetView> step, DatasetUpdate update, Parts parts) {
+    var part = new Part(update.content().window(), update.number(), update.producer().run(), false);
+    store(step, parts.with(part, update.timeMs(), step.state().recordingRules()));
+  }
+
+  /** In order, the job's keys whose runs a write of this part may have outdated. */
+  public static List<String> keysToOutdate(
+      DatasetView state, String job, String dataset, String key, @Nullable DataWindow window) {
+    boolean keyed = state.jobs().get(job).filter(each -> !each.keys().isNone()).isPresent();
+    if (!keyed || !key.isEmpty()) {
+      return List.of(keyed ? key : "");
+    }
+    KeyIndexes index = state.datasets().keys;
+    boolean newestOnly = readsWhole(state.lineage(), job, dataset);
+    Stream<String> keys =
+        window == null
+            ? index.currentRuns.from(job, newestOnly ? 0 : 1)
+            : index.runsByEnd.from(job, window.tick().fromMs() - WindowIndex.DATE_SLACK_MS);
+    return Stream.concat(Stream.of(""), keys).sorted().toList();
+  }
+
+  /** Marks the runs of these keys that have read an earlier version of the window. */
+  public static void outdate(
+      Step<? extends DatasetView> step,
+      String job,
+      String dataset,
+      List<String> keys,
+      @Nullable DataWindow window) {
+    boolean newestOnly = readsWhole(step.state().lineage(), job, dataset);
+    for (String key : keys) {
+      Parts runs = step.state().datasets().parts().runs(job, key);
+      PartLog log = runs.log();
+      Part whole = runs.whole();
+      Optional<DataWindow> affected =
+          newestOnly
+              ? log.newest().map(PartLog::windowOf).filter(own -> affects(window, own))
+              : Optional.ofNullable(window);
+      Parts next =
+          runs.with(
+              affected.map(log::withOutdated).orElse(log),
+              (whole != null && (window == null || log.chunks().isEmpty()))
+                  ? whole.outdated(true)
+                  : whole);
+      if (!next.equals(runs)) {
+        store(step, next);
+      }
+      if (!newestOnly && window != null && runs.hasDropped(window)) {
+        loseOutdated(step, job, Math.min(window.tick().toMs(), log.startMs()));
       }
     }
   }
@@ -138,6 +178,7 @@ public final class Versions {
         .forEach(
             (dataset, version) -> {
               if (version == RunInputs.MISSING
+                  || isBeingWritten(state, dataset, version)
                   || state.datasets().parts().seenBy(dataset, inputs.key()).stream()
                       .filter(parts -> parts.version() > version)
                       .flatMap(parts -> read(state, parts, job, inputs.key(), window))
@@ -146,6 +187,12 @@ public final class Versions {
               }
             });
     return changed;
+  }
+
+  private static boolean isBeingWritten(DatasetFacts state, String dataset, long readVersion) {
+    return state.datasets().deferred().stream()
+        .filter(change -> change.kind() == DeferredKeys.Kind.WRITE && change.name().equals(dataset))
+        .anyMatch(change -> change.update().updates().getFirst().number() > readVersion);
   }
 
   /** The parts of an input on which the result of a run depends. */
@@ -196,8 +243,11 @@ public final class Versions {
           log.all().map(PartLog::windowOf).filter(window::endsBefore).findFirst();
       next = next.with(following.map(log::withOutdated).orElse(log), next.whole());
     }
+    if (!old.key().isEmpty() && state.recordingRules().boundsGrowth()) {
+      next = next.usedBy(run.id().value());
+    }
     if (!next.equals(old)) {
-      DatasetsChanged.store(step, next);
+      store(step, next);
     }
   }
 

@@ -92,6 +92,8 @@ final class CommandStep implements Step<State> {
       jobs.forEach(job -> JobChanges.changed(this, job.name(), before));
       gone.forEach(job -> JobChanges.changed(this, job, before));
       gone.forEach(this::discardWorkingCopies);
+      jobs.forEach(job -> new Leftovers(this).registered(job.name()));
+      gone.forEach(job -> new Leftovers(this).deleted(job, before));
       jobs.forEach(
           job ->
               before
@@ -116,6 +118,9 @@ final class CommandStep implements Step<State> {
           .forEach(run -> new HoldDecisions(this, run).upgraded(rules));
       if (!rules.recordsVersions()) {
         Versions.upgraded(this);
+      }
+      if (!rules.boundsGrowth()) {
+        new Leftovers(this).upgraded();
       }
     } else if (event instanceof ScheduleEvent.TickQueued(String job, Tick tick)) {
       Deliveries.queue(this, job, tick);
@@ -158,6 +163,7 @@ final class CommandStep implements Step<State> {
       DatasetDecisions.runEnded(this, run);
       wakeups.runEnded(run);
       discardWorkingCopies(run.spec().name());
+      new Leftovers(this).ran(run.spec().name());
     }
     return run;
   }

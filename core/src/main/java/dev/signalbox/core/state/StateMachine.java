@@ -14,6 +14,7 @@ import dev.signalbox.core.dataset.FreshnessAlerts;
 import dev.signalbox.core.dataset.Inbox;
 import dev.signalbox.core.dataset.trigger.DatasetDecisions;
 import dev.signalbox.core.dataset.trigger.DatasetTriggers;
+import dev.signalbox.core.dataset.trigger.KeyBatches;
 import dev.signalbox.core.dataset.trigger.RunStarts;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.machine.ClusterCommand;
@@ -118,6 +119,8 @@ final class StateMachine {
     ScheduleDecisions.passTicks(step);
     BackfillDecisions.passTicks(step);
     FreshnessAlerts.passTime(step);
+    KeyBatches.passTime(step);
+    new Leftovers(step).passTime();
     step.checkTriggers();
     AlertDecisions.close(step);
     Requests.expire(step);
@@ -125,7 +128,8 @@ final class StateMachine {
 
   /** When a timer, schedule, backfill or alert is next due, on the clock of log timestamps. */
   static OptionalLong nextDueMs(State state) {
-    if (DatasetTriggers.anyDue(state)
+    if (!state.datasets().deferred().isEmpty()
+        || DatasetTriggers.anyDue(state)
         || state.backfills().live().stream()
             .anyMatch(each -> BackfillDecisions.mayContinue(state, each))) {
       return OptionalLong.of(state.timeMs());
@@ -146,6 +150,7 @@ final class StateMachine {
         Math.min(
             first == Long.MAX_VALUE ? first : first - state.aheadMs(), state.alerts().nextDueMs());
     due = Math.min(due, state.readyQueues().policy().nextDeadlineMs());
+    due = Math.min(due, state.datasets().nextExpiryMs());
     return due == Long.MAX_VALUE ? OptionalLong.empty() : OptionalLong.of(due);
   }
 }

@@ -41,7 +41,7 @@ public final class TaskStates {
       out.string(key.job()).string(key.task()).map(values.encoded()).string(author).zigzag(timeMs);
     }
 
-    Stored deleted() {
+    public Stored deleted() {
       return new Stored(key, Values.NONE, author, timeMs);
     }
 
@@ -81,6 +81,10 @@ public final class TaskStates {
   /** The stored values of the job's tasks, ordered by task name. */
   public List<Stored> ofJob(String job) {
     return from(job).takeWhile(each -> each.key().job().equals(job)).toList();
+  }
+
+  public boolean hasJob(String job) {
+    return from(job).limit(1).anyMatch(each -> each.key().job().equals(job));
   }
 
   public Values values(StateKey key) {

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.management.ThreadMXBean;
 import dev.signalbox.core.auth.NamespacePolicy;
 import dev.signalbox.core.auth.Quota;
+import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.registry.RegistryCommand;
 import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.setting.ChangeSettings;
 import java.lang.management.ManagementFactory;
@@ -13,6 +15,8 @@ import java.util.function.IntToLongFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Like core's StateCostTest, for keys and quotas: one key's cost does not grow with the others. */
 @Tag("slow")
@@ -61,10 +65,74 @@ class KeyCostTest {
     return allocatedBytes() - start;
   }
 
+  private static long bytesOf(Runnable work) {
+    long start = allocatedBytes();
+    work.run();
+    return allocatedBytes() - start;
+  }
+
+  /** Ten keys have data for 2 February. The others left a month before. */
+  private static ManyKeys withDeparted(int keys) {
+    return new ManyKeys(FeatureLevel.CURRENT).add(0, keys, -30).add(keys, 10, 2);
+  }
+
+  /** The bytes of the most expensive entry that the change causes. */
+  private static long bytesOfLargestEntry(ManyKeys keys, Runnable change) {
+    long most = bytesOf(change);
+    while (keys.isDue()) {
+      most = Math.max(most, bytesOf(() -> keys.driver.pass(0)));
+    }
+    return most;
+  }
+
   private static void assertConstant(IntToLongFunction bytes) {
     // The first round also loads the classes.
     long few = Math.min(bytes.applyAsLong(100), bytes.applyAsLong(100));
     assertThat(bytes.applyAsLong(1_500)).isLessThan(3 * few);
+  }
+
+  @Test
+  void aDailyUpdateWithoutAKeyCostsNothingForKeysThatHaveLeft() {
+    assertConstant(
+        count -> {
+          ManyKeys keys = withDeparted(count);
+          long bytes = bytesOf(() -> keys.data.update("rates", 2));
+          assertThat(keys.data.live()).hasSize(10);
+          return bytes;
+        });
+  }
+
+  @Test
+  void pausingAJobCostsNothingForItsIdleKeys() {
+    assertConstant(
+        count -> {
+          ManyKeys keys = withDeparted(count);
+          return bytesOf(() -> keys.driver.apply(new RegistryCommand.PauseJob("each", true)));
+        });
+  }
+
+  @Test
+  void aRenameCostsNothingForTheKeysOfOtherJobs() {
+    assertConstant(
+        count -> {
+          ManyKeys keys = withDeparted(count);
+          String job = "{name: fx, renamed-from: rates, script: x, produces: rates}";
+          long bytes = bytesOf(() -> keys.driver.change(job, keys.deletion("rates")));
+          assertThat(keys.driver.state.jobs().get("fx")).isPresent();
+          return bytes;
+        });
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aChangeOfAllKeysIsSpreadOverEntries(ManyKeys.Change change) {
+    IntToLongFunction bytes =
+        count -> {
+          ManyKeys keys = withDeparted(count);
+          return bytesOfLargestEntry(keys, () -> change.applyTo(keys));
+        };
+    long few = bytes.applyAsLong(300);
+    assertThat(bytes.applyAsLong(2_000)).isLessThan(2 * few);
   }
 
   @Test

@@ -92,8 +92,8 @@ public final class DatasetCalendar {
   }
 
   /**
-   * Explains the days that a plain repair leaves as they are, one sentence for each cause. It names
-   * only the jobs and datasets that are {@code visible}.
+   * Explains the days that a plain repair leaves as they are, one sentence for each cause, and the
+   * limits that were reached. It names only the jobs and datasets that are {@code visible}.
    */
   public List<String> notes(String key, SortedMap<LocalDate, Day> days, Predicate<String> visible) {
     Map<String, List<LocalDate>> dates = new LinkedHashMap<>();
@@ -106,7 +106,7 @@ public final class DatasetCalendar {
                       dates.computeIfAbsent(cause.text(), _ -> new ArrayList<>()).add(date);
                       advice.putIfAbsent(cause.text(), cause.advice());
                     }));
-    List<String> notes = new ArrayList<>();
+    List<String> notes = new ArrayList<>(new LimitNotes(state, 0).upstreamOf(dataset, visible));
     dates.forEach(
         (cause, own) ->
             notes.add(
@@ -140,7 +140,9 @@ public final class DatasetCalendar {
     if (failure != null && failure.work() != 0) {
       return Optional.of(
           new Cause(
-              "a run has failed with its own parameters",
+              failure.isMerged()
+                  ? "old failures were merged"
+                  : "a run has failed with its own parameters",
               "; for what to do, run: signalbox repair --dry-run " + dataset));
     }
     if (day.status() != PartStates.Status.MISSING && day.status() != PartStates.Status.PARTIAL) {

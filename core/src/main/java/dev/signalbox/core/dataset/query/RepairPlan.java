@@ -84,6 +84,7 @@ public final class RepairPlan {
   private final Map<String, List<Item>> runs = new LinkedHashMap<>();
   private final Map<String, Set<String>> notes = new LinkedHashMap<>();
   private final Map<String, Set<Long>> ownFailures = new LinkedHashMap<>();
+  private final Set<String> notedDatasets = new TreeSet<>();
   private final ComingWrites changes = new ComingWrites();
 
   public RepairPlan(DatasetFacts state, Scope scope, Times times) {
@@ -171,6 +172,7 @@ public final class RepairPlan {
 
   /** Unless {@code chosen}, the job only follows the changes of its inputs. */
   private void plan(RegisteredJob job, boolean chosen) {
+    noteLimits(job);
     Candidates found = new Candidates(job);
     if (chosen) {
       found.addFailed();
@@ -211,6 +213,19 @@ public final class RepairPlan {
         note(job, "is paused; run: signalbox job resume " + job.name());
       }
     }
+  }
+
+  /** A dataset's notes go to the first job that uses it. */
+  private void noteLimits(RegisteredJob job) {
+    var limits = new LimitNotes(state, scope.fromMs());
+    limits.of(true, job.name()).forEach(text -> note(job, text));
+    Stream.concat(lineage.inputsOf(job.name()).stream(), lineage.outputsOf(job.name()).stream())
+        .filter(notedDatasets::add)
+        .forEach(
+            name ->
+                limits
+                    .of(false, name)
+                    .forEach(text -> note(job, "uses dataset " + name + ", which " + text)));
   }
 
   /** No correction starts a job with {@code after} again, so it may not be safe to repeat. */
@@ -287,7 +302,7 @@ public final class RepairPlan {
       for (Hold hold : state.datasets().holds().failuresOf(job.name()).toList()) {
         state.checkpoint();
         String key = job.keys().isNone() ? "" : hold.key();
-        if (!inScope(key, hold.window())) {
+        if (!inScope(key, hold.window()) || hold.isMerged()) {
           continue;
         }
         if (hold.work() != 0) {

@@ -6,19 +6,21 @@ import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.codec.Hashes;
 import dev.signalbox.core.dataset.Completeness;
 import dev.signalbox.core.dataset.Coverage;
-import dev.signalbox.core.dataset.DatasetRecord;
 import dev.signalbox.core.dataset.DatasetRequest;
 import dev.signalbox.core.dataset.DatasetSizes;
 import dev.signalbox.core.dataset.DatasetUpdate;
 import dev.signalbox.core.dataset.Datasets;
 import dev.signalbox.core.dataset.DatasetsChanged;
+import dev.signalbox.core.dataset.DeferredKeys;
 import dev.signalbox.core.dataset.FreshnessAlerts;
 import dev.signalbox.core.dataset.Hold;
 import dev.signalbox.core.dataset.Holds;
 import dev.signalbox.core.dataset.Inbox;
+import dev.signalbox.core.dataset.JobChanges;
 import dev.signalbox.core.dataset.OffTimes;
 import dev.signalbox.core.dataset.Part;
 import dev.signalbox.core.dataset.Parts;
+import dev.signalbox.core.dataset.Pending;
 import dev.signalbox.core.dataset.ReportedUse;
 import dev.signalbox.core.dataset.SameWork;
 import dev.signalbox.core.dataset.Versions;
@@ -49,6 +51,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -70,9 +73,13 @@ public final class DatasetDecisions {
       case DatasetRequest.Announce announce -> {
         return announce(step, announce);
       }
-      case DatasetRequest.Delete(String name) -> forget(step, name);
-      case DatasetRequest.Discard(String job) ->
-          datasets.inboxesOf(job).forEach(inbox -> discard(step, inbox));
+      case DatasetRequest.Delete(String name) -> JobChanges.deleteDataset(step, name);
+      case DatasetRequest.Discard(String job) -> {
+        datasets.inboxesOf(job).forEach(inbox -> discard(step, inbox));
+        datasets.deferred().stream()
+            .filter(change -> change.kind().delivers() && change.job().equals(job))
+            .forEach(change -> DatasetsChanged.remove(step, change));
+      }
       case DatasetRequest.Dismiss dismiss -> dismiss(step, dismiss);
       case DatasetRequest.Release release -> {
         return BlockedWaits.release(step, release);
@@ -104,6 +111,7 @@ public final class DatasetDecisions {
                         .filter(
                             other ->
                                 other.run() < hold.run()
+                                    && !other.isMerged()
                                     && other.work() == hold.work()
                                     && other.key().equals(hold.key())));
     Stream.concat(own.stream(), earlier)
@@ -114,38 +122,28 @@ public final class DatasetDecisions {
       DataWindow missed = hold.window();
       if (hold.phase() == Hold.Phase.FAILED && !hold.dataset().isEmpty()) {
         // What the run has written stays, so results from the earlier data are outdated.
-        Versions.updated(step, hold.dataset(), hold.key(), missed);
+        KeyBatches.outdate(step, hold.dataset(), hold.key(), missed);
       }
-      if (missed != null && !hold.dataset().isEmpty()) {
+      // A merged failure also spans windows that have not failed, so its gaps stay missing.
+      if (missed != null && !hold.dataset().isEmpty() && !hold.isMerged()) {
         EmptyWindows.complete(
             step, Parts.empty(hold.dataset(), hold.key(), hold.job()), missed, hold.run());
       }
     }
     RegisteredJob job = state.jobs().get(run.job()).orElse(null);
-    if (job == null) {
+    if (job == null || own.stream().anyMatch(Hold::isMerged)) {
       return;
     }
     Parts runs = state.datasets().parts().runs(job.name(), run.key());
     Optional<Part> last = runs.at(window);
     if (Versions.isTracked(state, job)
         && (!own.isEmpty() || last.filter(part -> part.run() == run.run()).isPresent())) {
-      DatasetsChanged.store(
+      Versions.store(
           step, runs.with(new Part(window, 0, run.run(), false), 0, state.recordingRules()));
     }
     if (window != null) {
       step.emit(new ScheduleEvent.TickDismissed(job.name(), run.key(), window.tick().timeMs()));
     }
-  }
-
-  private static void forget(Step<? extends TriggerView> step, String name) {
-    Datasets datasets = step.state().datasets();
-    List<DatasetRecord> records =
-        new ArrayList<>(datasets.holds().begunOn(name, "", null).filter(Hold::hasFailed).toList());
-    datasets.get(name).ifPresent(records::add);
-    datasets.profile(name).ifPresent(records::add);
-    datasets.parts().whole(name).ifPresent(records::add);
-    datasets.parts().shares(name).forEach(records::add);
-    records.forEach(old -> DatasetsChanged.remove(step, old));
   }
 
   /**
@@ -286,13 +284,28 @@ public final class DatasetDecisions {
             .flatMap(state.datasets().parts()::shares)
             .filter(share -> share.job().equals(job) && !items.contains(share.key()))
             .toList();
+    boolean defers = KeyBatches.defers(state, others.size());
+    Map<String, List<String>> empty = new TreeMap<>();
     for (Parts share : others) {
-      if (share.log().overlapping(window).anyMatch(part -> part.version() > 0)) {
+      if (share.log().endsAfter(window)
+          && share.log().overlapping(window).anyMatch(part -> part.version() > 0)) {
         record(step, run, loop, new Announcement(share.dataset(), window, Map.of()), share.key());
+      } else if (defers) {
+        empty.computeIfAbsent(share.dataset(), _ -> new ArrayList<>()).add(share.key());
       } else {
         EmptyWindows.complete(step, share, window, run.id().value());
       }
     }
+    empty.forEach(
+        (name, keys) ->
+            KeyBatches.apply(
+                step,
+                new DeferredKeys(
+                    DeferredKeys.Kind.COMPLETE,
+                    job,
+                    Pending.empty(name, window),
+                    run.id().value(),
+                    keys)));
   }
 
   /**
@@ -430,7 +443,7 @@ public final class DatasetDecisions {
     if (datasets.get(name).isEmpty()) {
       datasets
           .surplus(name, state.jobs().datasets(), state.rules().limits())
-          .ifPresent(old -> forget(step, old.name()));
+          .ifPresent(old -> JobChanges.deleteDataset(step, old.name()));
     }
     DataWindow window = wanted.content().window();
     boolean fresh =
@@ -440,13 +453,14 @@ public final class DatasetDecisions {
     var update =
         new DatasetUpdate(
             wanted.content(),
-            datasets.lastNumber(name) + 1,
+            datasets.nextNumber(name),
             state.clockMs(),
             wanted.producer(),
             wanted.key());
+    datasets.deleted(name).ifPresent(old -> DatasetsChanged.remove(step, old));
     Coverage coverage = Coverage.NONE;
     if (state.readinessRules().recordsVersions()) {
-      Versions.record(step, update, writer);
+      KeyBatches.record(step, update, writer);
     } else {
       coverage = datasets.coverage(name).with(window, update.timeMs());
     }

@@ -6,8 +6,11 @@ import dev.signalbox.core.dataset.Completeness;
 import dev.signalbox.core.dataset.Coverage;
 import dev.signalbox.core.dataset.DatasetUpdate;
 import dev.signalbox.core.dataset.DatasetsChanged;
+import dev.signalbox.core.dataset.DeferredKeys;
+import dev.signalbox.core.dataset.DeferredKeys.Kind;
 import dev.signalbox.core.dataset.FreshnessAlerts;
 import dev.signalbox.core.dataset.Inbox;
+import dev.signalbox.core.dataset.KeyLimits;
 import dev.signalbox.core.dataset.Pending;
 import dev.signalbox.core.dataset.PendingBudget;
 import dev.signalbox.core.dataset.TriggerWindows;
@@ -24,11 +27,8 @@ import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.schedule.DataWindow;
 import dev.signalbox.core.schedule.Tick;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -41,42 +41,64 @@ public final class Deliveries {
       Step<? extends TriggerView> step, DatasetUpdate update, @Nullable Run run, Coverage before) {
     TriggerView state = step.state();
     List<String> causes = run == null ? List.of() : RunMetadata.causes(run);
-    var shared =
-        new Pending(
-            update.dataset(),
-            update.content().window(),
-            List.of(update),
-            1,
-            causes,
-            update.producer().backfill());
+    Pending shared = Pending.of(update, causes);
     for (String name : state.lineage().jobsOf(update.dataset(), DatasetEdge.Kind.ON)) {
       RegisteredJob job = state.jobs().get(name).orElseThrow();
-      JobDatasets keys = job.schedule().datasets();
       boolean own =
           run != null && run.submission().origin().version() > 0 && run.spec().name().equals(name);
-      boolean cyclic = !own && causes.contains(name);
-      boolean triggers = !own && !cyclic && (run == null || RunMetadata.triggers(run));
-      DataWindow window = update.content().window();
-      for (String key : keysFor(state, job, update.key(), window)) {
-        // Even an update that does not trigger the job may complete its blocked updates.
-        Inbox inbox = state.datasets().inbox(name, key);
-        inbox =
-            inbox.reopened(
-                (triggers && window != null && !mayCompleteOthers(state, keys))
-                    ? inbox.overlapping(window)
-                    : inbox.entries().all().near(reach(state, keys, window, before)));
-        if (cyclic) {
-          inbox =
-              inbox.withNotice(
-                  "ignored update %d of dataset %s, because this job's own run led to it"
-                      .formatted(update.number(), update.dataset()));
-        }
-        for (Pending next : triggers ? entries(state, job, key, shared) : List.<Pending>of()) {
-          inbox = add(step, inbox, next);
-        }
-        DatasetsChanged.store(step, inbox);
+      Kind kind =
+          (!own && causes.contains(name))
+              ? Kind.IGNORE
+              : (!own && (run == null || RunMetadata.triggers(run))) ? Kind.TRIGGER : Kind.RECHECK;
+      List<String> keys = keysFor(state, job, update.key(), shared.window());
+      KeyBatches.apply(step, new DeferredKeys(kind, name, shared, before.wholeMs(), keys));
+    }
+  }
+
+  /** Skips the keys that the job no longer takes, because it may have changed since the update. */
+  static void deliverTo(Step<? extends TriggerView> step, DeferredKeys change, List<String> keys) {
+    TriggerView state = step.state();
+    RegisteredJob job = state.jobs().get(change.job()).orElseThrow();
+    if (!job.schedule().datasets().trigger().datasets().contains(change.update().dataset())) {
+      return;
+    }
+    for (String key : keys) {
+      if (key.isEmpty() || (!job.keys().isNone() && job.keys().accepts(key))) {
+        deliverTo(step, change, job, key);
       }
     }
+  }
+
+  private static void deliverTo(
+      Step<? extends TriggerView> step, DeferredKeys change, RegisteredJob job, String key) {
+    TriggerView state = step.state();
+    Pending update = change.update();
+    Inbox inbox = state.datasets().inbox(job.name(), key);
+    if (change.kind() == Kind.TRIGGER_EMPTY) {
+      for (Pending next : entries(state, job, key, update)) {
+        DatasetsChanged.store(step, add(step, state.datasets().inbox(job.name(), key), next));
+      }
+      return;
+    }
+    JobDatasets keys = job.schedule().datasets();
+    DataWindow window = update.window();
+    boolean triggers = change.kind() == Kind.TRIGGER;
+    // Even an update that does not trigger the job may complete its blocked updates.
+    inbox =
+        inbox.reopened(
+            (triggers && window != null && !mayCompleteOthers(state, keys))
+                ? inbox.overlapping(window)
+                : inbox.entries().all().near(reach(state, keys, window, change.detail())));
+    if (change.kind() == Kind.IGNORE) {
+      inbox =
+          inbox.withNotice(
+              "ignored update %d of dataset %s, because this job's own run led to it"
+                  .formatted(update.updates().getFirst().number(), update.dataset()));
+    }
+    for (Pending next : triggers ? entries(state, job, key, update) : List.<Pending>of()) {
+      inbox = add(step, inbox, next);
+    }
+    DatasetsChanged.store(step, inbox);
   }
 
   /**
@@ -86,7 +108,7 @@ public final class Deliveries {
   static void deliverEmpty(
       Step<? extends TriggerView> step, String dataset, String key, DataWindow window) {
     TriggerView state = step.state();
-    var empty = new Pending(dataset, window, List.of(), 0, List.of(), false);
+    Pending empty = Pending.empty(dataset, window);
     for (String name : state.lineage().jobsOf(dataset, DatasetEdge.Kind.ON)) {
       RegisteredJob job = state.jobs().get(name).orElseThrow();
       DatasetCondition trigger = job.schedule().datasets().trigger();
@@ -99,11 +121,8 @@ public final class Deliveries {
               .allMatch(other -> Completeness.has(state, other, key, window, 0))) {
         continue;
       }
-      for (String own : keysFor(state, job, key, window)) {
-        for (Pending next : entries(state, job, own, empty)) {
-          DatasetsChanged.store(step, add(step, state.datasets().inbox(name, own), next));
-        }
-      }
+      List<String> keys = keysFor(state, job, key, window);
+      KeyBatches.apply(step, new DeferredKeys(Kind.TRIGGER_EMPTY, name, empty, 0, keys));
     }
   }
 
@@ -119,7 +138,7 @@ public final class Deliveries {
   /**
    * The job's keys that an update concerns. One without a key concerns all that have its window.
    */
-  private static Collection<String> keysFor(
+  private static List<String> keysFor(
       TriggerView state, RegisteredJob job, String key, @Nullable DataWindow window) {
     RunKeys keys = job.keys();
     if (keys.isNone() || !key.isEmpty()) {
@@ -128,14 +147,18 @@ public final class Deliveries {
     if (!keys.values().isEmpty()) {
       return keys.values();
     }
-    Set<String> found = new TreeSet<>();
-    for (Inbox inbox : state.datasets().inboxesOf(job.name())) {
-      if (!inbox.key().isEmpty()
-          && (window == null || inbox.awaits(window) || inbox.runs().windows().overlaps(window))) {
-        found.add(inbox.key());
-      }
-    }
-    return found;
+    return Stream.concat(
+            state.datasets().waitingInboxes(job.name(), ""),
+            state.datasets().idleInboxes(job.name(), window))
+        .filter(
+            inbox ->
+                window == null
+                    || (inbox.size() > 0 && inbox.awaits(window))
+                    || inbox.runs().windows().overlaps(window))
+        .map(Inbox::key)
+        .filter(own -> !own.isEmpty())
+        .sorted()
+        .toList();
   }
 
   /** The entries that an update becomes for this job. */
@@ -182,7 +205,7 @@ public final class Deliveries {
 
   /** The time range of pending updates to recheck, because this update may unblock their runs. */
   private static DataWindow.Range reach(
-      TriggerView state, JobDatasets keys, @Nullable DataWindow window, Coverage before) {
+      TriggerView state, JobDatasets keys, @Nullable DataWindow window, long wholeMs) {
     long marginMs = Wakeups.longestWindowMs(state.datasets(), keys.trigger().datasets());
     if (window != null) {
       return new DataWindow.Range(
@@ -190,12 +213,13 @@ public final class Deliveries {
     }
     // An update without a window covers all earlier times. The previous such update already covered
     // everything up to wholeMs, so only later times need a recheck.
-    return before.wholeMs() == 0
+    return wholeMs == 0
         ? DataWindow.Range.ALL
-        : new DataWindow.Range(before.wholeMs() - marginMs, DataWindow.Range.ALL.to());
+        : new DataWindow.Range(wholeMs - marginMs, DataWindow.Range.ALL.to());
   }
 
   private static Inbox add(Step<? extends TriggerView> step, Inbox before, Pending next) {
+    KeyLimits.beforeInbox(step, before);
     // If the consumer's budget is full, store less instead of failing the producer, which may be in
     // another namespace.
     StateBudget budget = step.state().budget();

@@ -1,7 +1,6 @@
 package dev.signalbox.core.dataset.trigger;
 
 import dev.signalbox.core.dataset.Completeness;
-import dev.signalbox.core.dataset.DatasetsChanged;
 import dev.signalbox.core.dataset.Lineage;
 import dev.signalbox.core.dataset.OffTimes;
 import dev.signalbox.core.dataset.Part;
@@ -28,8 +27,7 @@ final class EmptyWindows {
     TriggerView state = step.state();
     Parts runs = state.datasets().parts().runs(job, key);
     if (runs.at(window).isEmpty() && !state.lineage().inputsOf(job).isEmpty()) {
-      DatasetsChanged.store(
-          step, runs.with(new Part(window, 0, 0, outdated), 0, state.recordingRules()));
+      Versions.store(step, runs.with(new Part(window, 0, 0, outdated), 0, state.recordingRules()));
     }
     for (String dataset : state.lineage().outputsOf(job)) {
       complete(step, Parts.empty(dataset, key, job), window, 0);

@@ -3,6 +3,7 @@ package dev.signalbox.core.dataset.trigger;
 import dev.signalbox.core.dataset.Completeness;
 import dev.signalbox.core.dataset.Coverage;
 import dev.signalbox.core.dataset.DatasetFacts;
+import dev.signalbox.core.dataset.DeferredKeys;
 import dev.signalbox.core.dataset.OffTimes;
 import dev.signalbox.core.dataset.TriggerWindows;
 import dev.signalbox.core.registry.DatasetCondition;
@@ -49,6 +50,9 @@ public record Gaps(DatasetFacts state, String key, DataWindow window) {
   }
 
   private Gap of(String dataset, int depth) {
+    if (state.datasets().isDeferred(DeferredKeys.Kind::writes, dataset, key)) {
+      return Gap.NONE;
+    }
     List<Coverage> seen = Completeness.coverages(state, dataset, key);
     return state.lineage().producersOf(dataset).stream()
         .flatMap(name -> state.jobs().get(name).stream())
@@ -59,6 +63,9 @@ public record Gaps(DatasetFacts state, String key, DataWindow window) {
 
   /** The outlook if only this job can fill the gap. */
   public Gap of(String dataset, RegisteredJob job, Coverage coverage, int depth) {
+    if (state.datasets().isDeferred(DeferredKeys.Kind::writes, dataset, key)) {
+      return Gap.NONE;
+    }
     if (job.paused()) {
       return window.tick().toMs() > state.clockMs() ? Gap.NONE : Gap.ofPaused(job.name());
     }
@@ -77,10 +84,11 @@ public record Gaps(DatasetFacts state, String key, DataWindow window) {
     if (upstream.isPresent()) {
       return upstream.get();
     }
-    if (state
-        .datasets()
-        .waitingInboxes(job.name(), key)
-        .anyMatch(inbox -> inbox.overlapping(window).findAny().isPresent())) {
+    if (state.datasets().isDeferred(DeferredKeys.Kind::delivers, job.name(), key)
+        || state
+            .datasets()
+            .waitingInboxes(job.name(), key)
+            .anyMatch(inbox -> inbox.overlapping(window).findAny().isPresent())) {
       return Gap.NONE;
     }
     return (job.schedule().isNone() && !TriggerWindows.applyTo(job.schedule()))

@@ -4,6 +4,7 @@ import dev.signalbox.core.dataset.Completeness;
 import dev.signalbox.core.dataset.Coverage;
 import dev.signalbox.core.dataset.DatasetUpdate;
 import dev.signalbox.core.dataset.DatasetsChanged;
+import dev.signalbox.core.dataset.FailureLimit;
 import dev.signalbox.core.dataset.Hold;
 import dev.signalbox.core.dataset.Holds;
 import dev.signalbox.core.dataset.Parts;
@@ -219,7 +220,7 @@ public final class HoldDecisions {
             state.readinessRules().recordsVersions()
                 ? failed.failedAt(state.clockMs(), SameWork.hash(state, run))
                 : failed);
-        holds.surplus(hold.job()).ifPresent(oldest -> DatasetsChanged.remove(step, oldest));
+        FailureLimit.enforce(step, hold.job());
       }
     }
   }
@@ -283,7 +284,8 @@ public final class HoldDecisions {
     if (isRepeated(failed)) {
       return true;
     }
-    return SameWork.endsWithAnyWork(state, failed, run.spec().keepsRelease05())
+    return !failed.isMerged()
+        && SameWork.endsWithAnyWork(state, failed, run.spec().keepsRelease05())
         && (key().isEmpty() || key().equals(failed.key()));
   }
 

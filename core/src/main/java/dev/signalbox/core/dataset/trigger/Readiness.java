@@ -3,6 +3,7 @@ package dev.signalbox.core.dataset.trigger;
 import dev.signalbox.core.dataset.Completeness;
 import dev.signalbox.core.dataset.Coverage;
 import dev.signalbox.core.dataset.Datasets;
+import dev.signalbox.core.dataset.DeferredKeys;
 import dev.signalbox.core.dataset.Hold;
 import dev.signalbox.core.dataset.Holds;
 import dev.signalbox.core.dataset.Inbox;
@@ -401,7 +402,8 @@ public final class Readiness {
         producer.keys().isNone()
             ? Stream.of(datasets.inbox(producer.name()))
             : datasets.waitingInboxes(producer.name(), source.key());
-    if (inboxes.anyMatch(inbox -> isPending(producer, inbox, source, input))) {
+    if (datasets.isDeferred(DeferredKeys.Kind.TRIGGER::equals, producer.name(), source.key())
+        || inboxes.anyMatch(inbox -> isPending(producer, inbox, source, input))) {
       return true;
     }
     Stream<Tick> due =

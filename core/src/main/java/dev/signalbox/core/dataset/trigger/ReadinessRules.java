@@ -5,7 +5,6 @@ import dev.signalbox.core.dataset.Hold;
 import dev.signalbox.core.dataset.Inbox;
 import dev.signalbox.core.dataset.RecordingRules;
 import dev.signalbox.core.dataset.SameWork;
-import dev.signalbox.core.dataset.Versions;
 import dev.signalbox.core.job.DatasetUse;
 import dev.signalbox.core.machine.Step;
 import dev.signalbox.core.registry.RegisteredJob;
@@ -95,7 +94,7 @@ public class ReadinessRules extends RecordingRules {
           }
           return ends;
         });
-    Versions.updated(step, update.dataset(), update.key(), update.content().window());
+    KeyBatches.outdate(step, update.dataset(), update.key(), update.content().window());
   }
 
   /** Whether the unfinished write still counts after an update without a common window. */

@@ -44,7 +44,7 @@ record UpstreamJobs(TriggerView state, RegisteredJob consumer, String key, Tick 
                         gap.isPresent()
                             || state.readinessRules().concernsExistingData(each)
                             || !each.key().isEmpty())
-                .filter(each -> needed.needs(Objects.requireNonNull(each.window()).tick())));
+                .filter(each -> isNeeded(each, needed)));
     if (gap.isEmpty() && !state.readinessRules(consumer.rules()).tracksWork() && !backfill) {
       return Optional.empty();
     }
@@ -59,6 +59,14 @@ record UpstreamJobs(TriggerView state, RegisteredJob consumer, String key, Tick 
                     .backfills()
                     .lacks(job, needed, backfill ? 0 : Long.MAX_VALUE)
                     .map(text -> new Blocker(Blocker.Kind.PENDING, "", job, 0, text)));
+  }
+
+  /** A merged failure has only its last scheduled time, so its windows decide. */
+  private boolean isNeeded(Hold hold, Dependency needed) {
+    Tick own = Objects.requireNonNull(hold.window()).tick();
+    return hold.isMerged()
+        ? (own.fromMs() <= tick.needsUntilMs() && !needed.isAfter(own))
+        : needed.needs(own);
   }
 
   private Blocker notRun(String job, String text) {
@@ -128,6 +136,9 @@ record UpstreamJobs(TriggerView state, RegisteredJob consumer, String key, Tick 
 
   private boolean precedes(Hold hold, DataWindow window) {
     DataWindow own = Objects.requireNonNull(hold.window());
+    if (hold.isMerged() && !own.endsBefore(window)) {
+      return own.tick().fromMs() < window.tick().fromMs();
+    }
     if (!own.endsBefore(window) || !hold.hasFailed()) {
       return own.endsBefore(window);
     }

@@ -3,6 +3,9 @@ package dev.signalbox.core.dataset.trigger;
 import dev.signalbox.core.dataset.Dataset;
 import dev.signalbox.core.dataset.Datasets;
 import dev.signalbox.core.dataset.DatasetsChanged;
+import dev.signalbox.core.dataset.DeferredKeys;
+import dev.signalbox.core.dataset.DeletedDataset;
+import dev.signalbox.core.dataset.Forgotten;
 import dev.signalbox.core.dataset.Freshness;
 import dev.signalbox.core.dataset.Hold;
 import dev.signalbox.core.dataset.Inbox;
@@ -14,6 +17,7 @@ import dev.signalbox.core.dataset.ReportedUse;
 import dev.signalbox.core.dataset.SameWork;
 import dev.signalbox.core.dataset.ScheduleChange;
 import dev.signalbox.core.dataset.TriggeredRuns;
+import dev.signalbox.core.dataset.UnregisteredJob;
 import dev.signalbox.core.dataset.WindowCompleted;
 import dev.signalbox.core.dataset.WindowIndex;
 import dev.signalbox.core.job.JobRules;
@@ -56,6 +60,9 @@ public final class Wakeups {
   /** The most dataset-triggered runs that one command starts. The timer starts the rest later. */
   private static final int TRIGGERED_RUNS_MAX = 1_000;
 
+  /** Since feature level 7, the most inboxes that one command checks, with or without a run. */
+  private static final int CHECKS_MAX = 100;
+
   /** The most waits of a backfill that are examined to find a time that can start. */
   private static final int DEFERRED_MAX = 200;
 
@@ -85,6 +92,7 @@ public final class Wakeups {
 
   private boolean triggersDue;
   private int runs;
+  private int checks;
 
   public Wakeups(Step<? extends TriggerView> step) {
     this.step = step;
@@ -199,7 +207,17 @@ public final class Wakeups {
       }
       case ReportedUse use -> jobChanged(use.name());
       case Inbox inbox -> before(inbox);
-      case Freshness _, Profile _, Parts _, ScheduleChange _ -> {}
+      case DeferredKeys done when change.removed() && done.kind().writes() ->
+          changed(List.of(done.name()), Change.ANYTHING);
+      case DeferredKeys done when change.removed() -> workChanged(done.job(), Change.ANYTHING);
+      case Freshness _,
+          Profile _,
+          Parts _,
+          ScheduleChange _,
+          Forgotten _,
+          DeletedDataset _,
+          UnregisteredJob _,
+          DeferredKeys _ -> {}
     }
   }
 
@@ -312,28 +330,43 @@ public final class Wakeups {
         DatasetWaits.check(step, tasks.removeLast());
       } else {
         Inbox next = nextToCheck(inbox).orElse(null);
-        if (next == null || runs == TRIGGERED_RUNS_MAX) {
+        if (next == null
+            || runs == TRIGGERED_RUNS_MAX
+            || (checks >= CHECKS_MAX && state.readinessRules().boundsGrowth())) {
           triggersDue = false;
         } else if (DatasetTriggers.startNext(step, next)) {
           runs++;
+          checks++;
         } else {
           inbox = next.id();
           changedInboxes.remove(inbox);
+          // An inbox that stays due must not use up the checks of those after it.
+          checks += state.datasets().inbox(next.name(), next.key()).due() ? 0 : 1;
         }
       }
     }
   }
 
-  /** At a quota, an unchanged inbox can neither start a run nor have a new reason for an alert. */
+  /**
+   * At a quota, an unchanged inbox can neither start a run nor have a new reason for an alert. A
+   * key that an update has yet to reach waits with all later ones, or it would run twice.
+   */
   private Optional<Inbox> nextToCheck(String after) {
-    Optional<Inbox> due = state.datasets().dueAfter(after);
-    while (due.isPresent()
-        && state.readinessRules().skipsInboxesAtQuota()
-        && !changedInboxes.contains(due.get().id())
-        && state.readyQueues().quotas().lacksForRun(due.get().name()).isPresent()) {
-      String endOfJob = due.get().name() + "!";
-      NavigableSet<String> changed = changedInboxes.subSet(due.get().id(), false, endOfJob, false);
-      due = state.datasets().dueFrom(changed.isEmpty() ? endOfJob : changed.first());
+    Datasets datasets = state.datasets();
+    Optional<Inbox> due = datasets.dueAfter(after);
+    while (due.isPresent()) {
+      Inbox inbox = due.get();
+      String endOfJob = inbox.name() + "!";
+      if (datasets.isDeferred(DeferredKeys.Kind::delivers, inbox.name(), inbox.key())) {
+        due = datasets.dueFrom(endOfJob);
+      } else if (state.readinessRules().skipsInboxesAtQuota()
+          && !changedInboxes.contains(inbox.id())
+          && state.readyQueues().quotas().lacksForRun(inbox.name()).isPresent()) {
+        NavigableSet<String> changed = changedInboxes.subSet(inbox.id(), false, endOfJob, false);
+        due = datasets.dueFrom(changed.isEmpty() ? endOfJob : changed.first());
+      } else {
+        break;
+      }
     }
     return due;
   }

@@ -1,22 +1,75 @@
 package dev.signalbox.server.ops.metrics;
 
 import dev.signalbox.core.dataset.Datasets;
+import dev.signalbox.core.dataset.FailureLimit;
+import dev.signalbox.core.dataset.Forgotten;
 import dev.signalbox.core.dataset.Freshness;
 import dev.signalbox.core.dataset.Inbox;
+import dev.signalbox.core.dataset.KeyLimits;
+import dev.signalbox.core.dataset.UnregisteredJob;
 import dev.signalbox.server.platform.metrics.Scrape;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BinaryOperator;
 
-/** The gauges of datasets that have a maximum age, and of pending updates. */
+/** The gauges of datasets that have a maximum age, of pending updates, and of what has a limit. */
 final class DatasetMetrics {
   private static final int SERIES_PER_DATASET = 2;
 
   private DatasetMetrics() {}
 
+  private static void limits(Scrape scrape, Datasets datasets) {
+    scrape.gauge(
+        "signalbox_dataset_failures",
+        "Unresolved failed writes, in the namespace that has most.",
+        datasets.holds().mostFailures(false));
+    scrape.gauge(
+        "signalbox_dataset_failures_max",
+        "The limit of a namespace's failed writes.",
+        FailureLimit.COUNT_MAX);
+    scrape.gauge(
+        "signalbox_dataset_merged_failures",
+        "Groups of failed writes beyond the limit, in the namespace that has most.",
+        datasets.holds().mostFailures(true));
+    scrape.gauge(
+        "signalbox_dataset_keys",
+        "Pairs of key and writer, in the dataset that has most.",
+        datasets.mostDatasetKeys());
+    scrape.gauge(
+        "signalbox_dataset_keys_max", "The limit of a dataset's keys.", KeyLimits.COUNT_MAX);
+    scrape.gauge(
+        "signalbox_dataset_consumer_keys",
+        "Keys with remembered runs, in the job that has most.",
+        datasets.mostJobKeys());
+    scrape.gauge(
+        "signalbox_dataset_deferred_keys",
+        "Keys that a large update has yet to reach.",
+        datasets.deferred().stream().mapToInt(change -> change.keys().size()).sum());
+    var forgotten =
+        scrape.gauges(
+            "signalbox_dataset_limits_reached",
+            "Jobs and datasets of which a limit has removed facts.");
+    for (Forgotten.Kind kind : Forgotten.Kind.values()) {
+      forgotten.add(
+          datasets.forgotten().filter(each -> each.kind() == kind).count(),
+          "kind",
+          kind.name().toLowerCase(Locale.ROOT));
+    }
+    scrape.gauge(
+        "signalbox_unregistered_jobs",
+        "Deleted jobs and names of ad hoc runs whose state has not expired.",
+        datasets.unregisteredCount());
+    scrape.gauge(
+        "signalbox_unregistered_jobs_max",
+        "The count above which their state expires sooner.",
+        UnregisteredJob.COUNT_MAX);
+  }
+
   static void collect(Scrape scrape, Datasets datasets, long nowMs) {
+    limits(scrape, datasets);
     Map<String, Freshness> strictest = new TreeMap<>();
     Comparator<Freshness> urgency = Comparator.comparingLong(Freshness::dueMs);
     datasets

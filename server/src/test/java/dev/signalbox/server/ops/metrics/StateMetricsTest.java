@@ -6,6 +6,12 @@ import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.auth.ApiToken;
 import dev.signalbox.core.auth.Grants;
 import dev.signalbox.core.auth.Role;
+import dev.signalbox.core.dataset.Coverage;
+import dev.signalbox.core.dataset.Datasets;
+import dev.signalbox.core.dataset.Forgotten;
+import dev.signalbox.core.dataset.Hold;
+import dev.signalbox.core.dataset.Parts;
+import dev.signalbox.core.dataset.UnregisteredJob;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskSpec;
@@ -244,6 +250,28 @@ class StateMetricsTest {
             some{name="a\\"} 1.0\\nb\\\\"} 12000000
             some{name="c"} 0.25
             """);
+  }
+
+  @Test
+  void whatGrowsWithAgeIsShownWithItsLimit() {
+    Datasets datasets = state.datasets();
+    for (String key : List.of("acme", "globex")) {
+      datasets.change(Parts.empty("sales", key, "load"), false);
+    }
+    datasets.change(
+        new Hold("sales", null, 1, "load", Hold.Phase.FAILED, true, -1, Coverage.NONE, "", 0, 1),
+        false);
+    datasets.change(new Forgotten(Forgotten.Kind.KEYS, false, "sales", 5, 0), false);
+    datasets.change(new UnregisteredJob("load", 0, List.of()), false);
+    assertThat(series(1_000))
+        .contains(
+            "signalbox_dataset_keys 2",
+            "signalbox_dataset_keys_max 20000",
+            "signalbox_dataset_failures 1",
+            "signalbox_dataset_merged_failures 0",
+            "signalbox_dataset_limits_reached{kind=\"keys\"} 1",
+            "signalbox_dataset_limits_reached{kind=\"failures\"} 0",
+            "signalbox_unregistered_jobs 1");
   }
 
   @Test

@@ -1,0 +1,61 @@
+package dev.signalbox.core.dataset.query;
+
+import dev.signalbox.core.dataset.DatasetFacts;
+import dev.signalbox.core.dataset.Forgotten;
+import dev.signalbox.core.dataset.Hold;
+import dev.signalbox.core.job.FullName;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Says where a limit makes the facts incomplete.
+ *
+ * @param fromMs what concerns only windows that end by this time is left out
+ */
+public record LimitNotes(DatasetFacts state, long fromMs) {
+  /** Sentences about the dataset, and about the visible jobs and datasets upstream of it. */
+  public List<String> upstreamOf(String dataset, Predicate<String> visible) {
+    List<String> jobs = List.copyOf(state.lineage().upstreamOf(List.of(dataset), ""));
+    Stream<String> datasets =
+        Stream.concat(
+            Stream.of(dataset),
+            jobs.stream().flatMap(job -> state.lineage().inputsOf(job).stream()));
+    return Stream.concat(
+            datasets.distinct().filter(visible).flatMap(name -> sentences("Dataset", false, name)),
+            jobs.stream().filter(visible).flatMap(name -> sentences("Job", true, name)))
+        .toList();
+  }
+
+  private Stream<String> sentences(String subject, boolean ofJob, String name) {
+    return of(ofJob, name).stream().map(text -> subject + " " + name + " " + text);
+  }
+
+  /** Phrases to follow the name of the job or dataset. */
+  List<String> of(boolean ofJob, String name) {
+    state.checkpoint();
+    List<String> notes = new ArrayList<>();
+    if (state.datasets().isDeferred(kind -> kind.writes() != ofJob, name, "")) {
+      notes.add("has keys that a large update has yet to reach; ask again in a few seconds");
+    }
+    state
+        .datasets()
+        .holds()
+        .merged(FullName.namespace(name), name, "")
+        .filter(hold -> hold.dataset().isEmpty() == ofJob)
+        .filter(hold -> hold.window() == null || hold.window().tick().toMs() > fromMs)
+        .findFirst()
+        .ifPresent(hold -> notes.add(describe(hold)));
+    state.datasets().forgotten(ofJob, name).stream()
+        .filter(each -> each.untilMs() == 0 || each.untilMs() > fromMs)
+        .map(Forgotten::describe)
+        .forEach(notes::add);
+    return notes;
+  }
+
+  private static String describe(Hold merged) {
+    return "has old failures%s that are merged into r%d, because its namespace has too many; check the data, then run: signalbox dismiss r%2$d"
+        .formatted(merged.window() == null ? "" : " from " + merged.window(), merged.run());
+  }
+}
