@@ -86,7 +86,7 @@ public final class Raft {
         dataDir.founded()
             ? RatisConfig.Membership.founder(dataDir.member(), "", calls)
             : RatisConfig.Membership.joiner(dataDir.member(), calls),
-        RatisConfig.Snapshots.DEFAULT,
+        RatisConfig.Snapshots.every(context.config().limits().snapshotEvery().value()),
         new DiskGate.Limits(free, Math.min(free, DiskGate.Limits.DEFAULT.hardFreeMin())));
   }
 

@@ -54,7 +54,7 @@ final class Journal {
 
   private static final int HEADER_BYTES = 8;
   private static final int ENTRY_BYTES_MAX = 1024 * 1024;
-  private static final long REWRITE_BYTES = 1024 * 1024;
+  private static final long REWRITE_BYTES = 256 * 1024;
 
   private final Libc libc;
   private final Path file;

@@ -72,6 +72,15 @@ final class JournalTest {
   }
 
   @Test
+  void compactionIsDueAtAQuarterMebibyte() throws Exception {
+    Journal journal = open();
+    while (!journal.isLong()) {
+      journal.append(new Entry.Intent(KEY, "marker", "x".repeat(1_000)), () -> {});
+    }
+    assertThat(file().toFile().length() / 1024).isBetween(256L, 257L);
+  }
+
+  @Test
   void rewriteKeepsGivenEntries() throws Exception {
     writeAll();
     Journal journal = open();

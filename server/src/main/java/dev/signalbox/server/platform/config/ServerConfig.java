@@ -104,8 +104,13 @@ public record ServerConfig(
     }
   }
 
-  /** The maximum numbers of QUEUED or RUNNING runs, and of registered jobs. */
-  public record Limits(int liveRuns, int jobs) {}
+  /**
+   * The maximum numbers of QUEUED or RUNNING runs, and of registered jobs.
+   *
+   * @param snapshotEvery the size of the log entries after which a snapshot is due
+   * @param audit the size beyond which the oldest audit entries are deleted
+   */
+  public record Limits(int liveRuns, int jobs, ByteCount snapshotEvery, ByteCount audit) {}
 
   /** Ordered from the most to the least verbose. */
   public enum LogLevel {
@@ -206,7 +211,9 @@ public record ServerConfig(
   private static Limits limits(Settings settings) {
     return new Limits(
         settings.one("limits.live-runs", "1000000", whole(1, 10_000_000)),
-        settings.one("limits.jobs", "100000", whole(1, JobRegistry.COUNT_MAX)));
+        settings.one("limits.jobs", "100000", whole(1, JobRegistry.COUNT_MAX)),
+        settings.one("snapshot-every", "64MiB", size("64KiB", "1GiB")),
+        settings.one("audit.size-max", "1TiB", size("256KiB", "1TiB")));
   }
 
   private static SqlConfig sql(Settings settings) {

@@ -37,6 +37,7 @@ public final class AuditLog implements AutoCloseable {
   private static final Duration CLOCK_DOUBT = Duration.ofDays(7);
 
   private final Path dir;
+  private final long bytesMax;
   private final String server;
   private final AuthStore settings;
   private final RunHistory history;
@@ -55,6 +56,7 @@ public final class AuditLog implements AutoCloseable {
       RunHistory history,
       ClientAddresses addresses) {
     this.dir = context.config().dataDir().resolve("audit");
+    this.bytesMax = context.config().limits().audit().value();
     this.server = others.self();
     this.history = history;
     this.settings = settings;
@@ -131,7 +133,8 @@ public final class AuditLog implements AutoCloseable {
       return false;
     }
     long nowMs = doubtAgoMs + CLOCK_DOUBT.toMillis();
-    return store.expire((nowMs - AuditSettings.of(settings.now()).retentionMs()) * 1_000);
+    return store.expire((nowMs - AuditSettings.of(settings.now()).retentionMs()) * 1_000)
+        || store.trim(bytesMax);
   }
 
   /** False on a failure, which the writer logs. {@code withRepeats} adds counts not yet due. */

@@ -30,6 +30,7 @@ final class AuditStore implements AutoCloseable {
   private static final int SEQUENCE_BITS = 40;
   private static final int PULL_BYTES_MAX = 1024 * 1024;
   private static final int DELETE_ROWS_MAX = 2_000;
+  private static final int TRIM_ROWS_MAX = 200;
 
   private static final List<String> SCHEMA =
       List.of(
@@ -123,6 +124,29 @@ final class AuditStore implements AutoCloseable {
             int deleted = delete.executeUpdate();
             connection.commit();
             return deleted == DELETE_ROWS_MAX;
+          }
+        });
+  }
+
+  /**
+   * Deletes some of the oldest entries if the pages in use exceed a size, and returns whether it
+   * did. New entries reuse the freed pages.
+   */
+  boolean trim(long bytesMax) throws IOException {
+    return write(
+        connection -> {
+          try (var delete =
+              connection.prepareStatement(
+                  """
+                  DELETE FROM entries WHERE id IN (SELECT id FROM entries ORDER BY time LIMIT (
+                    SELECT iif((page_count - freelist_count) * page_size > ?, ?, 0)
+                    FROM pragma_page_count, pragma_freelist_count, pragma_page_size))
+                  """)) {
+            delete.setLong(1, bytesMax);
+            delete.setInt(2, TRIM_ROWS_MAX);
+            int deleted = delete.executeUpdate();
+            connection.commit();
+            return deleted > 0;
           }
         });
   }

@@ -101,6 +101,33 @@ final class AuditStoreTest {
   }
 
   @Test
+  void aSizeLimitDeletesTheOldestEntriesAndStopsTheFileFromGrowing() throws IOException {
+    Path file = dir.resolve("audit.db");
+    int bytesMax = 256 * 1024;
+    for (int round = 0; round < 10; round++) {
+      int last = (round + 1) * 500;
+      try (AuditStore store = new AuditStore(file)) {
+        store.add(
+            IntStream.rangeClosed(last - 499, last)
+                .mapToObj(i -> entry("a", i, i).setResource("x".repeat(200)).build())
+                .toList());
+        boolean more = true;
+        while (more) {
+          more = store.trim(bytesMax);
+        }
+        List<String> kept = ids(store, oldestFirst(), 1_000);
+        assertThat(kept)
+            .hasSizeGreaterThan(400)
+            .isEqualTo(
+                IntStream.rangeClosed(last - kept.size() + 1, last)
+                    .mapToObj(i -> "a-" + i)
+                    .toList());
+      }
+    }
+    assertThat(file.toFile().length()).isLessThan(2L * bytesMax);
+  }
+
+  @Test
   void expiredEntriesAreNotCopiedBackAfterARestart() throws IOException {
     List<AuditEntry> entries =
         IntStream.rangeClosed(1, 2_502).mapToObj(i -> entry("a", i, i).build()).toList();

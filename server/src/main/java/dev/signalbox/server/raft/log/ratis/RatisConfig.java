@@ -39,12 +39,16 @@ public record RatisConfig(
    *     server reads after many restarts
    */
   public record Snapshots(long entriesMax, long bytesMax, int segmentsMax) {
-    public static final Snapshots DEFAULT = new Snapshots(50_000, 64L << 20, 16);
+    public static final Snapshots DEFAULT = every(64L << 20);
 
     public Snapshots {
       if (entriesMax < 1 || bytesMax < 1 || segmentsMax < 2) {
         throw new IllegalArgumentException("snapshot limits must be positive, segments >= 2");
       }
+    }
+
+    public static Snapshots every(long bytes) {
+      return new Snapshots(50_000, bytes, 16);
     }
   }
 

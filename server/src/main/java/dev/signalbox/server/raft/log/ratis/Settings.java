@@ -35,7 +35,7 @@ final class Settings {
   static RaftProperties of(RatisConfig config, boolean alone) {
     RaftProperties properties = new RaftProperties();
     RaftServerConfigKeys.setStorageDir(properties, List.of(config.dir().toFile()));
-    log(properties);
+    log(properties, Math.min(SEGMENT_BYTES_MAX, config.snapshots().bytesMax() / 4));
     limits(properties);
     // We trigger snapshots and purge the log ourselves; see StateMachineBridge.
     RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(properties, false);
@@ -64,9 +64,10 @@ final class Settings {
     RaftServerConfigKeys.LeaderElection.setMemberMajorityAdd(properties, true);
   }
 
-  private static void log(RaftProperties properties) {
-    RaftServerConfigKeys.Log.setSegmentSizeMax(properties, bytes(SEGMENT_BYTES_MAX));
-    RaftServerConfigKeys.Log.setPreallocatedSize(properties, bytes(PREALLOCATED_BYTES));
+  private static void log(RaftProperties properties, long segmentBytes) {
+    RaftServerConfigKeys.Log.setSegmentSizeMax(properties, bytes(segmentBytes));
+    RaftServerConfigKeys.Log.setPreallocatedSize(
+        properties, bytes(Math.min(PREALLOCATED_BYTES, segmentBytes)));
     RaftServerConfigKeys.Log.setSegmentCacheNumMax(properties, 2);
     RaftServerConfigKeys.Log.setSegmentCacheSizeMax(properties, bytes(16 << 20));
     // Metadata costs an entry and an fsync per commit, only to restore the commit index sooner.

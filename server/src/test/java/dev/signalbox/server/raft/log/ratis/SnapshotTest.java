@@ -67,6 +67,19 @@ final class SnapshotTest {
   }
 
   @Test
+  void aShortSnapshotIntervalPurgesASmallLog() throws Exception {
+    var config = LogFixture.config(dir.resolve("raft"), RatisConfig.Snapshots.every(64 << 10));
+    try (RatisLog log = open(config, new SumApplier())) {
+      // Each entry exceeds a segment, and each round the interval.
+      appendWithSnapshots(log, 6, 4, 20 << 10);
+      await(() -> firstSegment(config) > 8);
+    }
+    SumApplier applier = new SumApplier();
+    open(config, applier).close();
+    assertThat(applier.hash()).isEqualTo(SumApplier.hashOf(24));
+  }
+
+  @Test
   void damagedNewestSnapshotFallsBackToTheOlderOne() throws Exception {
     RatisConfig config = everyEntries(10);
     try (RatisLog log = open(config, new SumApplier())) {
