@@ -83,6 +83,35 @@ jobs:
           if-no-files-found: ignore
           retention-days: 14
 
+  soak:
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 130
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: "25"
+
+      - run: ./dev soak
+        timeout-minutes: 120
+
+      - uses: actions/upload-artifact@v6
+        if: failure()
+        with:
+          name: soak-${{ github.run_attempt }}
+          path: |
+            target/test-reports/soak-*/*.out
+            target/test-reports/soak-*/samples.tsv
+            target/test-reports/soak-*/witness.txt
+            target/test-reports/soak-*/heap
+          if-no-files-found: ignore
+          retention-days: 14
+
   # Linux on arm64, and the client on macOS.
   packages:
     if: github.event_name != 'pull_request'

@@ -3,6 +3,7 @@ package dev.signalbox.e2e.support;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 
 /** Controls the task supervisor, a process that outlives its server or worker. */
 public final class SupervisorProcesses {
@@ -10,10 +11,14 @@ public final class SupervisorProcesses {
 
   /** Kills all task supervisors of a data directory. */
   public static void kill(Path dataDir) throws IOException {
+    find(dataDir).forEach(ProcessHandle::destroyForcibly);
+  }
+
+  public static List<ProcessHandle> find(Path dataDir) throws IOException {
     Path worker = dataDir.toRealPath().resolve("worker");
-    ProcessHandle.allProcesses()
+    return ProcessHandle.allProcesses()
         .filter(process -> workingDirectory(process).startsWith(worker + "/keeper-"))
-        .forEach(ProcessHandle::destroyForcibly);
+        .toList();
   }
 
   private static String workingDirectory(ProcessHandle process) {

@@ -57,6 +57,10 @@ public final class WorkerProcess implements AutoCloseable {
     return Files.readString(dataDir.resolve("member")).strip();
   }
 
+  public long pid() {
+    return process.pid();
+  }
+
   public void killAndRestart() throws Exception {
     process.destroyForcibly().waitFor(30, TimeUnit.SECONDS);
     process = spawn();
