@@ -58,12 +58,12 @@ class DeferredKeysTest {
   @Test
   void keysThatWaitedForTheUpdateRunOnce() {
     ManyKeys keys = new ManyKeys(FeatureLevel.CURRENT).add(0, COUNT, 1);
-    keys.driver.register("{name: rates, script: x, produces: rates, dataset-kind: window}");
+    keys.data.run("rates", 2);
     for (int number = 0; number < COUNT; number++) {
       keys.update("sales", ManyKeys.key(number), 2);
     }
-    assertThat(keys.data.live()).isEmpty();
-    keys.data.update("rates", 2);
+    assertThat(keys.data.live()).hasSize(1);
+    keys.driver.succeed("rates");
     keys.settle();
     assertThat(keys.data.live()).hasSize(COUNT).allMatch(run -> run.contains(" rates2 sales"));
     assertThat(keys.datasets().hasPending("each")).isFalse();

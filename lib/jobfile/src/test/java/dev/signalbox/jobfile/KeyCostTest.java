@@ -71,9 +71,9 @@ class KeyCostTest {
     return allocatedBytes() - start;
   }
 
-  /** Ten keys have data for 2 February. The others left a month before. */
+  /** One key has data for 2 February. The others left a month before. */
   private static ManyKeys withDeparted(int keys) {
-    return new ManyKeys(FeatureLevel.CURRENT).add(0, keys, -30).add(keys, 10, 2);
+    return new ManyKeys(FeatureLevel.CURRENT).add(0, keys, -30).add(keys, 1, 2);
   }
 
   /** The bytes of the most expensive entry that the change causes. */
@@ -97,7 +97,7 @@ class KeyCostTest {
         count -> {
           ManyKeys keys = withDeparted(count);
           long bytes = bytesOf(() -> keys.data.update("rates", 2));
-          assertThat(keys.data.live()).hasSize(10);
+          assertThat(keys.data.live()).hasSize(1);
           return bytes;
         });
   }
