@@ -6,6 +6,7 @@ import dev.signalbox.core.collect.Links;
 import dev.signalbox.core.collect.TreeMaps;
 import dev.signalbox.core.job.Assets;
 import dev.signalbox.core.job.Blob;
+import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskRenames;
 import dev.signalbox.core.run.JobLookup;
@@ -216,6 +217,15 @@ public final class JobRegistry implements JobLookup {
   /** All jobs, sorted by name. */
   public Collection<RegisteredJob> all() {
     return byName.after("");
+  }
+
+  /**
+   * Sorted by name. Names in the default namespace have no prefix, so finding them takes a scan.
+   */
+  public Stream<RegisteredJob> inNamespace(String namespace) {
+    return namespace.equals(FullName.DEFAULT)
+        ? byName.values().filter(job -> FullName.namespace(job.name()).equals(namespace))
+        : byName.between(namespace + "/", namespace + "/" + Character.MAX_VALUE);
   }
 
   /** The jobs whose names sort after {@code name}. */

@@ -45,7 +45,8 @@ public final class Holders {
   private void scan(State state, StateKind kind, long meanBytes) {
     switch (kind) {
       case RUNS -> state.frozenRuns().all().forEach(run -> add(run.spec().name(), RunSize.of(run)));
-      case JOBS -> state.jobs().all().forEach(job -> add(job.name(), job.heapBytes()));
+      case JOBS ->
+          state.jobs().inNamespace(namespace).forEach(job -> add(job.name(), job.heapBytes()));
       case TASK_STATE ->
           state.taskStates().all().forEach(each -> add(each.key().job(), each.bytes()));
       case DATASETS ->

@@ -225,11 +225,13 @@ public record ConnectionService(DataSourceService sources, Receivers receivers) 
                     new ServiceException(
                         ErrorCode.CONNECTION_NOT_FOUND,
                         "there is no connection " + Quoting.quote(name)));
-    sources.replica().jobs().all().stream()
+    sources
+        .replica()
+        .jobs()
+        .inNamespace(FullName.namespace(name))
         .filter(
             job ->
-                FullName.sameNamespace(name).test(job.name())
-                    && job.alerts().to().contains(FullName.name(name))
+                job.alerts().to().contains(FullName.name(name))
                     && !receivers.names().contains(FullName.name(name)))
         .findFirst()
         .ifPresent(

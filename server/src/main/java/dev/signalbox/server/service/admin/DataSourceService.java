@@ -150,8 +150,9 @@ public record DataSourceService(
   /** Names the jobs that use a connection; empty for none. A file watcher counts as its job. */
   String remainingUses(String name) {
     List<String> jobs =
-        replica.jobs().all().stream()
-            .filter(job -> FullName.sameNamespace(name).test(job.name()))
+        replica
+            .jobs()
+            .inNamespace(FullName.namespace(name))
             .filter(
                 job ->
                     job.spec().allTasks().stream()

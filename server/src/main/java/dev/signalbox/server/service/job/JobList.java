@@ -15,7 +15,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiPredicate;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -29,19 +28,22 @@ record JobList(ReplicatedState replica, BiPredicate<RegisteredJob, Boolean> wait
 
   Found find(Caller caller, ListJobsRequest request, Runnable checkpoint) {
     int size = ListQueries.pageSize(request.getPageSize(), ListQueries.PAGE_MAX);
-    Predicate<String> listed = Roles.listed(caller, ListQueries.namespace(request.getNamespace()));
+    String namespace = request.getNamespace();
     JobRegistry jobs = replica.jobs();
     var filters =
         request.toBuilder().clearPageSize().clearPageToken().clearNamespace().clearOrder();
     if (filters.build().equals(ListJobsRequest.getDefaultInstance())
         && Set.of("", "name").contains(request.getOrder())) {
       var rest =
-          ListedNames.after(request.getPageToken(), jobs::after, RegisteredJob::name, listed);
-      return new Found(
-          Page.of(rest, size, RegisteredJob::name), count(caller, request.getNamespace(), jobs));
+          ListedNames.after(
+              request.getPageToken(), jobs::after, RegisteredJob::name, caller, namespace);
+      return new Found(Page.of(rest, size, RegisteredJob::name), count(caller, namespace, jobs));
     }
     return search(
-        ListedNames.after("", jobs::after, RegisteredJob::name, listed), request, size, checkpoint);
+        ListedNames.after("", jobs::after, RegisteredJob::name, caller, namespace),
+        request,
+        size,
+        checkpoint);
   }
 
   private int count(Caller caller, String namespace, JobRegistry jobs) {

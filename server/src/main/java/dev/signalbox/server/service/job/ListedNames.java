@@ -3,6 +3,9 @@ package dev.signalbox.server.service.job;
 import com.google.common.collect.AbstractIterator;
 import com.google.common.collect.Streams;
 import dev.signalbox.core.job.FullName;
+import dev.signalbox.server.rpc.Caller;
+import dev.signalbox.server.service.common.ListQueries;
+import dev.signalbox.server.service.common.Roles;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.function.Function;
@@ -14,12 +17,17 @@ import org.jspecify.annotations.Nullable;
 final class ListedNames {
   private ListedNames() {}
 
-  /** {@code itemsAfter} gives the items that follow a name. {@code listed} selects namespaces. */
+  /** {@code itemsAfter} gives the items that follow a name. An empty namespace selects all. */
   static <T> Stream<T> after(
-      String start,
+      String token,
       Function<String, Collection<T>> itemsAfter,
       Function<T, String> nameOf,
-      Predicate<String> listed) {
+      Caller caller,
+      String namespace) {
+    Predicate<String> listed = Roles.listed(caller, ListQueries.namespace(namespace));
+    // Names in the default namespace have no prefix.
+    String prefix = namespace.equals(FullName.DEFAULT) ? "" : ListQueries.namespace(namespace);
+    String start = token.compareTo(prefix) > 0 ? token : prefix;
     return Streams.stream(
         new AbstractIterator<T>() {
           private Iterator<T> rest = itemsAfter.apply(start).iterator();
@@ -29,7 +37,9 @@ final class ListedNames {
             while (rest.hasNext()) {
               T item = rest.next();
               String name = nameOf.apply(item);
-              if (listed.test(name)) {
+              if (!name.startsWith(prefix)) {
+                break;
+              } else if (listed.test(name)) {
                 return item;
               } else if (name.contains("/")) {
                 rest =

@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 
 /**
  * Finds the jobs that are scheduled next. The state already has each schedule's next times, so cron
@@ -74,9 +73,9 @@ final class UpcomingTimes {
       beyondLimit = Math.max(0, inPeriod - behind - limit);
       byTick.stream().limit(inPeriod - beyondLimit).forEach(consider);
     } else {
-      Predicate<String> listed =
-          Roles.listed(caller, ListQueries.namespace(request.getNamespace()));
-      ListedNames.after("", plans::after, Plan::job, listed).forEach(consider);
+
+      ListedNames.after("", plans::after, Plan::job, caller, request.getNamespace())
+          .forEach(consider);
     }
     var response = ListUpcomingResponse.newBuilder().setTotal(soonest.added() + beyondLimit);
     for (Next next : soonest.sorted()) {

@@ -11,12 +11,14 @@ import dev.signalbox.api.v1.ListUpcomingResponse;
 import dev.signalbox.api.v1.UpcomingJob;
 import dev.signalbox.core.auth.Grants;
 import dev.signalbox.core.auth.Role;
+import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.schedule.Plan;
 import dev.signalbox.core.schedule.ScheduleCommand;
 import dev.signalbox.jobfile.schedule.ScheduleTimes;
 import dev.signalbox.server.rpc.Caller;
 import dev.signalbox.server.rpc.ServiceLimits;
 import dev.signalbox.server.service.FakeReplica;
+import dev.signalbox.server.service.common.Roles;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -129,18 +131,30 @@ final class JobListsTest {
   void aPageWithoutFiltersHasTheJobsAndTheTotalOfASearch() {
     List.of("a/j1", "a/j2", "a-b/j", "b/j1", "b/j2", "b/j3", "bj", "j")
         .forEach(job -> apply(job, ""));
+    assertThat(replica.jobs().inNamespace("a").map(RegisteredJob::name))
+        .containsExactly("a/j1", "a/j2");
+    assertThat(replica.jobs().inNamespace("default").map(RegisteredJob::name))
+        .containsExactly("bj", "j");
     var member = new Caller(Caller.Kind.USER, "ann", "t", Grants.of(Role.VIEWER, "b"));
     for (Caller caller : List.of(CALLER, member)) {
       for (String namespace :
           caller.equals(member) ? List.of("", "b") : List.of("", "a", "default")) {
         var request = ListJobsRequest.newBuilder().setNamespace(namespace).setPageSize(2);
+        long listed = 0;
         do {
           var page = jobs.list(caller, request.build(), () -> {});
           assertThat(page.getTotal()).isGreaterThan(1);
           assertThat(page)
               .isEqualTo(jobs.list(caller, request.clone().setSearch("j").build(), () -> {}));
+          listed += page.getJobsCount();
           request.setPageToken(page.getNextPageToken());
         } while (!request.getPageToken().isEmpty());
+        assertThat(listed)
+            .isEqualTo(
+                replica.jobs().all().stream()
+                    .map(RegisteredJob::name)
+                    .filter(Roles.listed(caller, namespace.isEmpty() ? "" : namespace + "/"))
+                    .count());
       }
     }
   }
