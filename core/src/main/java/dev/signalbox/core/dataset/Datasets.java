@@ -99,11 +99,9 @@ public final class Datasets extends DatasetRecords {
 
   /** When the state of the {@link #oldestUnregistered} job expires, on the log's clock. */
   public long nextExpiryMs() {
-    long keptMs =
-        unregistered.size() > UnregisteredJob.COUNT_MAX
-            ? UnregisteredJob.SHORTEST_MS
-            : UnregisteredJob.LONGEST_MS;
-    return unregistered.isEmpty() ? Long.MAX_VALUE : oldestUnregistered().sinceMs() + keptMs;
+    return unregistered.size() > UnregisteredJob.COUNT_MAX
+        ? oldestUnregistered().sinceMs() + UnregisteredJob.KEPT_MS
+        : Long.MAX_VALUE;
   }
 
   public UnregisteredJob oldestUnregistered() {

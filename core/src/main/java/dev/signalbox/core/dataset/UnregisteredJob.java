@@ -15,14 +15,14 @@ public record UnregisteredJob(String name, long sinceMs, List<String> datasets)
     implements DatasetRecord {
   static final int KIND = 18;
 
-  /** Above this count in the cluster, the oldest expire after {@link #SHORTEST_MS}. */
+  /**
+   * Only above this count in the cluster do the oldest expire, because a job that returns without
+   * its state would repeat its work.
+   */
   public static final int COUNT_MAX = 10_000;
 
   /** Long enough for a yearly job. */
-  static final long LONGEST_MS = 400 * DataWindow.DAY_MS;
-
-  /** Long enough for a monthly job. */
-  static final long SHORTEST_MS = 40 * DataWindow.DAY_MS;
+  static final long KEPT_MS = 400 * DataWindow.DAY_MS;
 
   public UnregisteredJob {
     datasets = List.copyOf(datasets);

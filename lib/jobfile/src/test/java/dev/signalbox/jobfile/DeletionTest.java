@@ -58,6 +58,14 @@ class DeletionTest {
     delete("load");
   }
 
+  /** Adds as many later names as the cluster keeps, so that the test's own can expire. */
+  private void reachLimit() {
+    driver.restores = false;
+    for (int i = 0; i < UnregisteredJob.COUNT_MAX; i++) {
+      datasets().change(new UnregisteredJob("j" + i, Long.MAX_VALUE / 2, List.of()), false);
+    }
+  }
+
   private List<Boolean> hasStateDatasetAndFailure() {
     return List.of(
         !driver.state.taskStates().all().isEmpty(),
@@ -92,8 +100,9 @@ class DeletionTest {
   }
 
   @Test
-  void everythingThatADeletedJobLeftExpiresAfter400Days() {
+  void aboveTheLimitEverythingThatADeletedJobLeftExpiresAfter400Days() {
     runAndDeleteLoad();
+    reachLimit();
     assertThat(driver.state.nextDueMs()).hasValue(driver.state.timeMs() + 400 * DataWindow.DAY_MS);
     passDays(399);
     assertThat(hasStateDatasetAndFailure()).containsOnly(true);
@@ -106,6 +115,7 @@ class DeletionTest {
   @Test
   void aJobThatIsAppliedAgainKeepsEverything() {
     runAndDeleteLoad();
+    reachLimit();
     passDays(399);
     driver.register(LOAD);
     passDays(1_000);
@@ -114,6 +124,7 @@ class DeletionTest {
 
   @Test
   void aDatasetAndItsFailuresStayUntilItsLastJobHasExpired() {
+    reachLimit();
     runAndDeleteLoad();
     driver.register("{name: c, script: x, on: {all: a}}");
     passDays(399);
@@ -121,12 +132,13 @@ class DeletionTest {
     passDays(399);
     assertThat(hasStateDatasetAndFailure()).containsExactly(false, true, true);
     passDays(1);
-    assertThat(datasets().isEmpty()).isTrue();
+    assertThat(hasStateDatasetAndFailure()).containsOnly(false);
   }
 
   @ParameterizedTest
   @CsvSource({"named, true", "updated, false"})
   void aDatasetThatIsStillUsedStays(String use, boolean blocks) {
+    reachLimit();
     runAndDeleteLoad();
     passDays(2);
     if (use.equals("named")) {
@@ -141,6 +153,7 @@ class DeletionTest {
 
   @Test
   void eachAdHocRunRenewsTheStateOfItsName() {
+    reachLimit();
     for (int run = 0; run < 2; run++) {
       driver.submit(LOAD);
       driver.output("load", "last", "5");
@@ -152,17 +165,12 @@ class DeletionTest {
   }
 
   @Test
-  void aboveTheLimitTheOldestExpireAfter40Days() {
+  void belowTheLimitNothingExpires() {
     runAndDeleteLoad();
-    driver.restores = false;
-    for (int i = 0; i < UnregisteredJob.COUNT_MAX; i++) {
-      datasets().change(new UnregisteredJob("j" + i, driver.state.timeMs() + 1, List.of()), false);
-    }
-    passDays(39);
+    passDays(3_650);
+
     assertThat(hasStateDatasetAndFailure()).containsOnly(true);
-    passDays(2);
-    assertThat(hasStateDatasetAndFailure()).containsOnly(false);
-    assertThat(datasets().unregisteredCount()).isEqualTo(UnregisteredJob.COUNT_MAX);
+    assertThat(driver.state.nextDueMs()).isEmpty();
   }
 
   @Test
@@ -171,6 +179,7 @@ class DeletionTest {
     runAndDeleteLoad();
     passDays(1_000);
     driver.apply(new ClusterCommand.RaiseLevel(FeatureLevel.L7));
+    reachLimit();
     passDays(399);
     assertThat(hasStateDatasetAndFailure()).containsOnly(true);
     passDays(1);

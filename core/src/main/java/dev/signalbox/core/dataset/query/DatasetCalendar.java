@@ -191,7 +191,8 @@ public final class DatasetCalendar {
         .toList();
   }
 
-  private static SortedMap<LocalDate, DataWindow> windows(DatasetFacts state, String dataset) {
+  /** Windows among which are the earliest and the latest, sorted by their ends. */
+  private static List<DataWindow> ends(DatasetFacts state, String dataset) {
     Coverage coverage = state.datasets().coverage(dataset);
     // Only the writes at or beyond the ends of the coverage can extend the calendar.
     Stream<DataWindow> outer =
@@ -204,18 +205,21 @@ public final class DatasetCalendar {
                         PartStates.ALL_TIME.tick().fromMs(),
                         0)),
                 coverage.last().orElseThrow().through(PartStates.ALL_TIME));
-    List<DataWindow> ends =
-        Stream.of(
-                coverage.first().stream(),
-                coverage.last().stream()
-                    .flatMap(last -> coverage.near(last.range(1)))
-                    .map(Coverage.Series::last),
-                outer
-                    .flatMap(range -> state.datasets().holds().begunOn(dataset, "", range))
-                    .flatMap(hold -> Stream.ofNullable(hold.window())))
-            .flatMap(each -> each)
-            .sorted(Comparator.comparingLong(window -> window.tick().toMs()))
-            .toList();
+    return Stream.of(
+            coverage.first().stream(),
+            coverage.last().stream()
+                .flatMap(last -> coverage.near(last.range(1)))
+                .map(Coverage.Series::last),
+            outer
+                .flatMap(range -> state.datasets().holds().begunOn(dataset, "", range))
+                .flatMap(hold -> Stream.ofNullable(hold.window())))
+        .flatMap(each -> each)
+        .sorted(Comparator.comparingLong(window -> window.tick().toMs()))
+        .toList();
+  }
+
+  private static SortedMap<LocalDate, DataWindow> windows(DatasetFacts state, String dataset) {
+    List<DataWindow> ends = ends(state, dataset);
     SortedMap<LocalDate, DataWindow> days = new TreeMap<>();
     if (ends.isEmpty()) {
       return days;

@@ -64,7 +64,7 @@ final class DatasetMetrics {
         datasets.unregisteredCount());
     scrape.gauge(
         "signalbox_unregistered_jobs_max",
-        "The count above which their state expires sooner.",
+        "The count above which the oldest expire.",
         UnregisteredJob.COUNT_MAX);
   }
 
