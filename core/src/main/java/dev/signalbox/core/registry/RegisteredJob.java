@@ -81,6 +81,10 @@ public record RegisteredJob(
     return bytes;
   }
 
+  public String queue() {
+    return packed().queue();
+  }
+
   public RunKeys keys() {
     return schedule.datasets().keys();
   }

@@ -9,6 +9,7 @@ import dev.signalbox.core.dataset.DeletedDataset;
 import dev.signalbox.core.dataset.UnregisteredJob;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.machine.ClusterCommand;
+import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.core.registry.JobChange;
 import dev.signalbox.core.registry.RegistryCommand;
 import dev.signalbox.core.retry.RetryPlanner.Selection;
@@ -162,6 +163,20 @@ class DeletionTest {
     assertThat(driver.state.taskStates().all().isEmpty()).isFalse();
     passDays(1);
     assertThat(hasStateDatasetAndFailure()).containsOnly(false);
+  }
+
+  @Test
+  void anUpdateWaitsQuietlyForAQueueThatHasLeftTheConfiguration() {
+    driver.apply(new QueueCommand.ConfigureQueue("etl", 1));
+    driver.register("{name: c, script: x, queue: etl, on: {all: a}}");
+    driver.apply(new QueueCommand.ConfigureQueue("etl", 0));
+    data().update("a", 1);
+    assertThat(driver.state.nextDueMs()).isEmpty();
+
+    driver.apply(new QueueCommand.ConfigureQueue("etl", 1));
+    assertThat(driver.state.nextDueMs()).isPresent();
+    driver.pass(0);
+    assertThat(data().drain()).hasSize(1);
   }
 
   @Test

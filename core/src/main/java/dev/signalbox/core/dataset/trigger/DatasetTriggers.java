@@ -51,9 +51,7 @@ public final class DatasetTriggers {
       DatasetsChanged.store(step, state.datasets().inbox(name, due.key()).withDue(false));
       return false;
     }
-    if (state.liveRuns() >= StateView.LIVE_RUNS_MAX
-        || !state.hasQueue(job.spec().queue())
-        || state.readyQueues().quotas().lacksForRun(name).isPresent()) {
+    if (state.liveRuns() >= StateView.LIVE_RUNS_MAX || !hasRoom(state, job)) {
       return false;
     }
     Inbox inbox = state.datasets().inbox(name, due.key());
@@ -230,11 +228,15 @@ public final class DatasetTriggers {
         .flatMap(each -> state.zones().of(each.schedule()));
   }
 
-  /** Whether a job has updates to check, and room in its namespace's quota. */
+  private static boolean hasRoom(TriggerView state, RegisteredJob job) {
+    return state.hasQueue(job.queue())
+        && state.readyQueues().quotas().lacksForRun(job.name()).isEmpty();
+  }
+
+  /** Whether a job has updates to check, a queue, and room in its namespace's quota. */
   public static boolean anyDue(TriggerView state) {
     Optional<Inbox> due = state.datasets().dueAfter("");
-    while (due.isPresent()
-        && state.readyQueues().quotas().lacksForRun(due.get().name()).isPresent()) {
+    while (due.isPresent() && !hasRoom(state, state.jobs().get(due.get().name()).orElseThrow())) {
       due = state.datasets().dueAfter(due.get().name() + "!");
     }
     return due.isPresent();
