@@ -33,6 +33,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /** Builds the storage layer: finished runs, outputs and blobs, with their copies and retention. */
@@ -49,6 +50,7 @@ public final class Store {
   private final ArchivedObjects objects;
   private final References references;
   private final Archiver archiver;
+  private int gapsAtLastSweep = -1;
 
   /** The archive and outputs are already open, because the Raft log needs them earlier. */
   public Store(
@@ -188,6 +190,7 @@ public final class Store {
     if (!more) {
       blobUpkeep.expire(beforeMs, archive.retainedBlobs());
       archiver.expired(beforeMs);
+      deleteOrphanedOutput(beforeMs);
     }
     if (!more && replica.leads()) {
       for (Command deletion : NoteExpiry.deletions(replica.state().notes(), history, beforeMs)) {
@@ -196,5 +199,29 @@ public final class Store {
       }
     }
     return more;
+  }
+
+  /**
+   * Deletes the output of runs that expired while this server was away, and so never reached its
+   * history. It searches once after the start, and once after each gap in the history.
+   */
+  private void deleteOrphanedOutput(long beforeMs) throws IOException {
+    int gaps = archive.gaps();
+    if (gaps == gapsAtLastSweep || !isHistoryWhole() || !objects.catchUp()) {
+      return;
+    }
+    long[] orphans =
+        LongStream.of(outputs.runsWrittenBefore(beforeMs))
+            .filter(run -> replica.history().find(new RunId(run)).isEmpty())
+            .toArray();
+    // Check again: damage may be detected only by a read, where it looks like an expired run.
+    if (isHistoryWhole() && archive.gaps() == gaps) {
+      outputs.delete(orphans, replica.oldestLive());
+      gapsAtLastSweep = gaps;
+    }
+  }
+
+  private boolean isHistoryWhole() {
+    return replica.history().isComplete() && archive.damage().isEmpty();
   }
 }

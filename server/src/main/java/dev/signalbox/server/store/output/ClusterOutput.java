@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -198,6 +199,15 @@ public final class ClusterOutput implements OutputSource {
       }
     }
     return true;
+  }
+
+  /** The runs of which this server has an output that was last written before the time. */
+  public long[] runsWrittenBefore(long timeMs) throws IOException {
+    return Stream.concat(own.directories().stream(), partialCopies.directories().stream())
+        .flatMap(directory -> OutputStore.writtenBefore(directory, timeMs).stream())
+        .mapToLong(output -> output.run().value())
+        .distinct()
+        .toArray();
   }
 
   /** Deletes this server's outputs of the runs. See {@link OutputStore#delete}. */

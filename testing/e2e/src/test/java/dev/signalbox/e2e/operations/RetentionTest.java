@@ -17,6 +17,7 @@ import dev.signalbox.e2e.support.TestServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -84,6 +85,25 @@ class RetentionTest {
           "no run is left",
           () -> server.api().list(ListRequest.getDefaultInstance()).getRunsCount() == 0);
       assertThat(outputs(server)).isZero();
+    }
+  }
+
+  @Test
+  void outputOfARunThatNeverReachedTheHistoryExpires() throws Exception {
+    Path job = Files.writeString(temp.resolve("kept.yaml"), "retention: {runs: 1}\nscript: echo a");
+    try (TestServer server = TestServer.embedded(temp.resolve("data"), "--retention", "1s")) {
+      ClusterClient cli = ClusterClient.of(server);
+      cli.succeeds("job", "apply", job.toString());
+      cli.succeeds("run", "kept");
+      awaitExpiryOfANewRun(server);
+      server.stop();
+      Path kept = server.dataDir().resolve("output/0/1-0-1.frames");
+      Path orphan =
+          Files.copy(
+              kept, kept.resolveSibling("900-0-1.frames"), StandardCopyOption.COPY_ATTRIBUTES);
+      server.restart();
+      Await.until("the orphan is deleted", () -> !Files.exists(orphan));
+      assertThat(ClusterClient.of(server).succeeds("logs", "r1")).contains("a\n");
     }
   }
 
