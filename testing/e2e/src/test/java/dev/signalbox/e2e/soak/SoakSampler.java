@@ -92,7 +92,10 @@ final class SoakSampler {
     return files == null ? List.of() : List.of(files);
   }
 
-  /** A series is named with its pid, so that an unplanned restart cannot hide a leak. */
+  /**
+   * A node's series have its pid, so that a restart cannot hide a leak. A supervisor's do not: on
+   * an overloaded machine, it exits when its worker has been without a session for ten seconds.
+   */
   private void addJvms(Path dataDir, long pid, long second, Map<String, Long> values)
       throws Exception {
     addJvm(dataDir.getFileName() + "-" + pid, pid, second, values);
@@ -101,8 +104,7 @@ final class SoakSampler {
       // A supervisor's children can have its working directory too.
       if (process.parent().filter(supervisors::contains).isEmpty()
           && process.info().command().orElse("").endsWith("/java")) {
-        String name = dataDir.getFileName() + "-supervisor-" + process.pid();
-        addJvm(name, process.pid(), second, values);
+        addJvm(dataDir.getFileName() + "-supervisor", process.pid(), second, values);
       }
     }
   }
