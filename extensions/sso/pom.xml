@@ -10,6 +10,11 @@
   </dependencies>
   <build>
     <plugins>
+      <!-- The end-to-end tests use its identity provider. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId>
+        <executions><execution><id>tests</id><goals><goal>test-jar</goal></goals></execution></executions>
+      </plugin>
       <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId></plugin>
     </plugins>
   </build>

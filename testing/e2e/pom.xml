@@ -37,6 +37,9 @@
     <!-- For servers and commands that run in a test's JVM. -->
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-extensions</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope></dependency>
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-kubernetes</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-sso</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+    <!-- Its generator of old clusters. -->
+    <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-bench</artifactId><version>${project.version}</version><scope>test</scope></dependency>
   </dependencies>
   <build>
     <plugins>

@@ -28,7 +28,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** An identity provider on loopback, whose responses a test sets. */
-final class FakeProvider implements AutoCloseable {
+public final class FakeProvider implements AutoCloseable {
   static final String CLIENT = "signalbox";
   static final String DISCOVERY = "/.well-known/openid-configuration";
 
@@ -46,7 +46,7 @@ final class FakeProvider implements AutoCloseable {
   private final HttpServer server;
   private ECKey key;
 
-  FakeProvider() throws IOException, JOSEException {
+  public FakeProvider() throws IOException, JOSEException {
     server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.createContext("/", this::serve);
     server.start();
@@ -73,7 +73,7 @@ final class FakeProvider implements AutoCloseable {
     publish(key);
   }
 
-  String issuer() {
+  public String issuer() {
     return "http://127.0.0.1:" + server.getAddress().getPort();
   }
 
@@ -92,7 +92,7 @@ final class FakeProvider implements AutoCloseable {
   }
 
   /** The claims of a valid ID token. */
-  JWTClaimsSet.Builder claims() {
+  public JWTClaimsSet.Builder claims() {
     return new JWTClaimsSet.Builder()
         .issuer(issuer())
         .audience(CLIENT)
@@ -114,7 +114,7 @@ final class FakeProvider implements AutoCloseable {
     return token.serialize();
   }
 
-  void issue(JWTClaimsSet.Builder claims) throws JOSEException {
+  public void issue(JWTClaimsSet.Builder claims) throws JOSEException {
     issue(sign(claims, key));
   }
 
@@ -123,7 +123,7 @@ final class FakeProvider implements AutoCloseable {
         "/token", 200, Map.of("access_token", "at", "token_type", "Bearer", "id_token", idToken));
   }
 
-  void respond(String path, int status, Map<String, ?> json) {
+  public void respond(String path, int status, Map<String, ?> json) {
     responses.put(path, new Response(status, JSONObjectUtils.toJSONString(json)));
   }
 

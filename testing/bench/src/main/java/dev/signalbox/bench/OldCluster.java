@@ -64,7 +64,7 @@ public final class OldCluster {
   public static final WorkerId WORKER = new WorkerId("w1");
 
   /** The id of the first failed run of {@code poll}. No other run has an id near it. */
-  public static final long FIRST_FAILED_POLL = 500_000;
+  private static final long FIRST_FAILED_POLL = 500_000;
 
   private static final long WINDOW_MS = 300_000;
   private static final long HOUR_MS = 3_600_000;
@@ -81,6 +81,7 @@ public final class OldCluster {
   private final int keys;
   private final int days;
   private long clockMs;
+  private long events;
 
   /** Generates the state that the cluster has at {@code now}. */
   public OldCluster(long seed, int days, Instant now) {
@@ -103,7 +104,7 @@ public final class OldCluster {
     plan();
   }
 
-  /** Writes a new data directory, on which a server founds a cluster. This ends the generator. */
+  /** Writes a new data directory, on which a server founds a cluster. The worker is lost. */
   public void write(Path directory) throws IOException, DataDir.TakenException, StartException {
     try (DataDir dataDir = DataDir.take(directory)) {
       if (!dataDir.isNew()) {
@@ -225,7 +226,8 @@ public final class OldCluster {
     apply(new RegistryCommand.ChangeJobs(jobs.stream().map(OldCluster::newJob).toList(), "test"));
   }
 
-  private static JobChange newJob(String keys) {
+  /** A job from the keys of a YAML map. */
+  public static JobChange newJob(String keys) {
     String text = "{version: 2, " + keys + "}";
     var result = JobFile.parse(text.getBytes(StandardCharsets.UTF_8), new JobFile.Defaults("", ""));
     if (!(result instanceof JobFile.Result.Good file)) {
@@ -256,10 +258,18 @@ public final class OldCluster {
     endRuns(() -> fails);
   }
 
+  public void assign() {
+    AssignmentPlanner.assignAll(state, new AttemptCommand.FillSlots(List.of(WORKER)), this::apply);
+  }
+
+  /** The number of changes to the state so far. */
+  public long events() {
+    return events;
+  }
+
   public void endRuns(BooleanSupplier fails) {
     while (true) {
-      AssignmentPlanner.assignAll(
-          state, new AttemptCommand.FillSlots(List.of(WORKER)), this::apply);
+      assign();
       List<Run> running =
           state.worker(WORKER).orElseThrow().held().stream().map(state::run).toList();
       if (running.isEmpty()) {
@@ -285,6 +295,7 @@ public final class OldCluster {
       throw new IllegalStateException(command + ": " + decision);
     }
     if (decision instanceof Decision.Accepted accepted) {
+      events += accepted.events().size();
       finished.addAll(accepted.ended());
     }
     return decision;

@@ -39,11 +39,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param allowed null if any status but a denial will do
  */
-record MatrixRow(
+public record MatrixRow(
     MethodDescriptor rpc, Role role, Scope scope, Status.@Nullable Code allowed, String json) {
   private static final Pattern VARIABLE = Pattern.compile("\\$([a-zA-Z]+)");
 
-  enum Scope {
+  public enum Scope {
     NAMED,
     HIDDEN,
     ANY,
@@ -60,7 +60,7 @@ record MatrixRow(
   }
 
   /** At least one row for each RPC of the .proto files. */
-  static List<MatrixRow> all() throws Exception {
+  public static List<MatrixRow> all() throws Exception {
     Map<String, List<String[]>> written = new TreeMap<>();
     try (InputStream in = MatrixRow.class.getResourceAsStream("/role-matrix.txt")) {
       new String(in.readAllBytes(), StandardCharsets.UTF_8)
@@ -112,7 +112,7 @@ record MatrixRow(
   }
 
   private static String name(MethodDescriptor rpc) {
-    return Operation.of(rpc).name().replaceFirst("^signalbox\\.v1\\.", "");
+    return Operation.of(rpc).name().replaceFirst("^signalbox\\.(members\\.)?v1\\.", "");
   }
 
   private static List<MethodDescriptor> rpcs() throws Exception {
@@ -141,15 +141,24 @@ record MatrixRow(
         .toList();
   }
 
-  Operation operation() {
+  public String name() {
+    return name(rpc);
+  }
+
+  /** The same RPC with another request, which must succeed. */
+  public MatrixRow with(String request) {
+    return new MatrixRow(rpc, role, Scope.ALL, Status.Code.OK, request);
+  }
+
+  public Operation operation() {
     return Operation.of(rpc);
   }
 
-  boolean namesNamespace() {
+  public boolean namesNamespace() {
     return scope == Scope.NAMED || scope == Scope.HIDDEN || json.contains("$");
   }
 
-  Message request(UnaryOperator<String> variables) throws IOException {
+  public Message request(UnaryOperator<String> variables) throws IOException {
     Message.Builder request = DynamicMessage.newBuilder(rpc.getInputType());
     JsonFormat.parser()
         .merge(

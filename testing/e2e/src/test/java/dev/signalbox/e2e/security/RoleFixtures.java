@@ -27,6 +27,7 @@ import dev.signalbox.api.v1.SetQueueRequest;
 import dev.signalbox.api.v1.SetValueRequest;
 import dev.signalbox.api.v1.SignalboxGrpc;
 import dev.signalbox.api.v1.VariableServiceGrpc;
+import dev.signalbox.core.auth.Role;
 import dev.signalbox.e2e.support.ApiUser;
 import dev.signalbox.e2e.support.Await;
 import dev.signalbox.e2e.support.Client;
@@ -40,7 +41,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /** Creates one resource of each kind in a namespace, for the variables in role-matrix.txt. */
-final class RoleFixtures {
+public final class RoleFixtures {
   static final String ARTIFACT = "out.txt";
 
   /** No worker has this label, so a run with it stays queued. */
@@ -51,7 +52,7 @@ final class RoleFixtures {
   private final String namespace;
   private final Map<String, String> values = new HashMap<>();
 
-  RoleFixtures(SecuredServer server, String namespace) throws Exception {
+  public RoleFixtures(SecuredServer server, String namespace) throws Exception {
     this.admin = server.channel(server.admin);
     this.namespace = namespace;
     Stream.of("ns", "namespace", "armada-queue").forEach(name -> values.put(name, namespace));
@@ -127,10 +128,10 @@ final class RoleFixtures {
   }
 
   /** The value of a role-matrix.txt placeholder for the given caller. */
-  String get(String name, MatrixClient client) {
+  public String get(String name, String token, Channel caller) {
     return switch (name) {
-      case "credential" -> client.token();
-      case "blob" -> blob(client.channel());
+      case "credential" -> token;
+      case "blob" -> blob(caller);
       default -> get(name);
     };
   }
@@ -156,8 +157,16 @@ final class RoleFixtures {
         .formatted(blob.getSha256(), blob.getSize(), blob.getPermit());
   }
 
-  /** Undoes what a call may have done to the resource of this kind. */
-  void restore(String kind) throws Exception {
+  /** Undoes what a successful call may have done. */
+  public void restoreAfter(MatrixRow row) throws Exception {
+    if (row.json().contains("$approval")) {
+      restore("approval");
+    } else if (row.role() != Role.VIEWER && row.namesNamespace()) {
+      restore(row.operation().rule().getResource().split("/", 2)[0]);
+    }
+  }
+
+  private void restore(String kind) throws Exception {
     switch (kind) {
       case "job" -> {
         apply(document("job", "\"schedule\": \"0 0 1 1 *\""));

@@ -141,7 +141,8 @@ class RoleMatrixTest {
       for (String namespace : row.namesNamespace() ? NAMESPACES : List.of(OWN)) {
         RoleFixtures fixture = Objects.requireNonNull(fixtures.get(namespace));
         for (Who who : callers) {
-          Message request = row.request(name -> fixture.get(name, who.client()));
+          Message request =
+              row.request(name -> fixture.get(name, who.client().token(), who.client().channel()));
           Outcome outcome = protocol.getValue().call(who.client(), request).ofItem();
           if (!isExpected(row, who, namespace, outcome.code())
               || !revealsRightly(row, who, request, outcome)) {
@@ -149,10 +150,8 @@ class RoleMatrixTest {
                 "%s, %s, for %s: %.300s"
                     .formatted(protocol.getKey(), who.name(), namespace, outcome));
           }
-          if (outcome.code() == OK && row.json().contains("$approval")) {
-            fixture.restore("approval");
-          } else if (outcome.code() == OK && row.role() != Role.VIEWER && row.namesNamespace()) {
-            fixture.restore(row.operation().rule().getResource().split("/", 2)[0]);
+          if (outcome.code() == OK) {
+            fixture.restoreAfter(row);
           }
         }
       }
@@ -177,10 +176,9 @@ class RoleMatrixTest {
    * would be empty or a run token ("sb1_…"), since a path accepts neither.
    */
   private List<HttpRoute> routes(MatrixRow row) throws IOException {
-    Message request =
-        row.request(
-            name ->
-                Objects.requireNonNull(fixtures.get(OWN)).get(name, callers.getLast().client()));
+    RoleFixtures fixture = Objects.requireNonNull(fixtures.get(OWN));
+    MatrixClient admin = callers.getLast().client();
+    Message request = row.request(name -> fixture.get(name, admin.token(), admin.channel()));
     return row.operation().rule().getHttpList().stream()
         .filter(route -> !isForOtherKind(route, request))
         .filter(
