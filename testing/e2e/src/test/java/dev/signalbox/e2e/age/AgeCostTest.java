@@ -44,6 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
  * of its age and size. The work may grow only as much as the answer or the change does.
  */
 @Tag("slow")
+@Tag("long")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class AgeCostTest {
@@ -56,16 +57,22 @@ class AgeCostTest {
 
   private static final Map<String, String> WITHOUT_CASE =
       Map.of(
-          "Signalbox/Suspend", "needs a workflow on Argo",
-          "Signalbox/Resume", "needs a workflow on Argo",
-          "Signalbox/RemoveServer", "needs a lost server, and changes only Ratis's member list",
+          "Signalbox/Suspend",
+          "needs a workflow on Argo",
+          "Signalbox/Resume",
+          "needs a workflow on Argo",
+          "Signalbox/RemoveServer",
+          "needs a lost server, and changes only Ratis's member list",
           "IdentityService/RotateIssuerKey",
           "a random search for primes outweighs all other work",
           "IdentityService/DeleteIssuer",
           "can be repeated only after such a search",
-          "Members/Admit", "needs a new server, which copies the whole state by design",
-          "Members/Remove", "is RemoveServer, forwarded to the leader",
-          "Members/Raft", "needs a peer's Ratis message, whose commands the other cases apply");
+          "Members/Admit",
+          "needs a new server, which copies the whole state by design",
+          "Members/Remove",
+          "is RemoveServer, forwarded to the leader",
+          "Members/Raft",
+          "needs a peer's Ratis message, whose commands the other cases apply");
 
   private record Case(String name, Call call) {}
 

@@ -17,6 +17,8 @@ import dev.signalbox.api.members.v1.MembersGrpc;
 import dev.signalbox.api.members.v1.WorkersGrpc;
 import dev.signalbox.api.v1.ArmadaGrpc;
 import dev.signalbox.api.v1.ArmadaJobsRequest;
+import dev.signalbox.api.v1.AuthGrpc;
+import dev.signalbox.api.v1.GetCaStatusRequest;
 import dev.signalbox.armada.scripted.ScriptedArmada;
 import dev.signalbox.bench.OldCluster;
 import dev.signalbox.core.attempt.AttemptCommand.ReportEnded;
@@ -141,6 +143,15 @@ final class AgedServer implements AutoCloseable {
 
   /** Makes a call, which must succeed. */
   Work call(MatrixRow row) throws Exception {
+    if (row.name().equals("Auth/RetireCa")) {
+      var auth = AuthGrpc.newBlockingStub(admin());
+      Await.until(
+          "the server has a certificate from the new CA",
+          () ->
+              !auth.getCaStatus(GetCaStatusRequest.getDefaultInstance())
+                  .getPendingNodesList()
+                  .contains("n1"));
+    }
     Message request = row.request(this::variable);
     Channel channel = channel(row);
     List<Message> responses = new ArrayList<>();
