@@ -31,7 +31,8 @@ final class LiveRuns {
 
   private volatile FrozenRuns frozen = FrozenRuns.NONE;
   private ByName<Long> perQueue = ByName.empty();
-  private final Index<String> byJob = new Index<>();
+  private final NavigableMap<String, NavigableMap<Long, Boolean>> byJob =
+      new ConcurrentSkipListMap<>();
   private final Index<String> byPool = new Index<>();
   private final Index<TaskRef> byAwaitingTask = new Index<>();
   private final Quotas quotas;
@@ -54,7 +55,13 @@ final class LiveRuns {
 
   /** Needs the state's lock, like the other lookups by an index. */
   List<Run> of(String job) {
-    return byJob.get(job).toList();
+    return byJob.getOrDefault(job, Collections.emptyNavigableMap()).keySet().stream()
+        .map(byNumber::get)
+        .toList();
+  }
+
+  NavigableMap<String, NavigableMap<Long, Boolean>> idsByJob() {
+    return Collections.unmodifiableNavigableMap(byJob);
   }
 
   Stream<Run> using(String pool) {
@@ -124,7 +131,13 @@ final class LiveRuns {
   }
 
   private void index(Run run, int sign) {
-    byJob.count(run.spec().name(), run, sign);
+    NavigableMap<Long, Boolean> own =
+        byJob.computeIfAbsent(run.spec().name(), _ -> new ConcurrentSkipListMap<>());
+    if (sign > 0) {
+      own.put(run.id().value(), true);
+    } else if (own.remove(run.id().value()) != null && own.isEmpty()) {
+      byJob.remove(run.spec().name());
+    }
     perQueue = ByName.counted(perQueue, run.spec().queue(), sign);
     TaskRef awaiting = RunMetadata.of(run).awaitedBy();
     if (awaiting != null) {

@@ -225,6 +225,11 @@ public final class State implements AttemptView, TriggerView, LineageView, Setti
     return runs.of(job);
   }
 
+  /** The ids of each job's live runs, as keys. Any thread may read them, while they change. */
+  public NavigableMap<String, NavigableMap<Long, Boolean>> runIdsByJob() {
+    return runs.idsByJob();
+  }
+
   @Override
   public FrozenRuns frozenRuns() {
     return runs.frozen();

@@ -39,6 +39,7 @@ import dev.signalbox.server.raft.replica.RunHistory;
 import dev.signalbox.server.raft.replica.Wakeups;
 import dev.signalbox.server.raft.search.RunRow;
 import dev.signalbox.server.raft.search.RunSearch;
+import dev.signalbox.server.raft.search.RunSearches;
 import dev.signalbox.server.raft.search.RunSet;
 import dev.signalbox.server.rpc.ServiceException;
 import dev.signalbox.server.rpc.ServiceLimits;
@@ -327,7 +328,7 @@ public final class FakeReplica
     runs.values().stream()
         .filter(run -> !run.state().terminal())
         .forEach(run -> live.put(run.id().value(), run));
-    return new RunSearch(
+    return RunSearches.of(
         live,
         () ->
             RunSet.of(

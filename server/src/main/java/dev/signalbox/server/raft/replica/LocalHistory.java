@@ -48,6 +48,7 @@ record LocalHistory(ReplicatedState replica, Archive archive) implements RunHist
   public RunSearch search() {
     return new RunSearch(
         replica.state().runs(),
+        replica.state().runIdsByJob(),
         () -> {
           // Takes the state's lock only to wait for the log entry being applied: a run that it ends
           // is briefly in neither the state nor the archive.

@@ -18,6 +18,7 @@ import dev.signalbox.server.raft.search.NameFilter;
 import dev.signalbox.server.raft.search.RunFilter;
 import dev.signalbox.server.raft.search.RunRow;
 import dev.signalbox.server.raft.search.RunSearch;
+import dev.signalbox.server.raft.search.RunSearches;
 import dev.signalbox.server.raft.search.RunSet;
 import dev.signalbox.server.raft.search.RunTally;
 import dev.signalbox.server.raft.search.TimeRange;
@@ -94,7 +95,7 @@ class RunSearchModelTest {
           history.append(++index, endSome());
         }
       }
-      check(new RunSearch(live, history::snapshot), "seed " + seed + ", step " + step);
+      check(RunSearches.of(live, history::snapshot), "seed " + seed + ", step " + step);
     }
     history.close();
   }
@@ -104,7 +105,7 @@ class RunSearchModelTest {
     try (History history = open(60)) {
       submit(50);
       RunTally beforeSnapshot = RunTally.total();
-      new RunSearch(
+      RunSearches.of(
               live,
               () -> {
                 history.append(++index, endSome());
@@ -113,7 +114,7 @@ class RunSearchModelTest {
           .count(RunFilter.ALL, beforeSnapshot);
       submit(50);
       RunTally afterSnapshot = RunTally.total();
-      new RunSearch(
+      RunSearches.of(
               live,
               () -> {
                 RunSet snapshot = history.snapshot();
@@ -135,7 +136,7 @@ class RunSearchModelTest {
         history.append(++index, endSome());
         do {
           RunTally tally = RunTally.total();
-          new RunSearch(live, history::snapshot).count(RunFilter.ALL, tally);
+          RunSearches.of(live, history::snapshot).count(RunFilter.ALL, tally);
           assertThat(sum(tally)).isEqualTo(model.size());
         } while (history.durableIndex() < index);
       }
