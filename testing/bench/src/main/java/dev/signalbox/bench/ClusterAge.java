@@ -11,7 +11,9 @@ import dev.signalbox.api.v1.RepairRequest;
 import dev.signalbox.api.v1.RunRequest;
 import dev.signalbox.api.v1.TriggerRequest;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.FutureTask;
@@ -90,6 +92,10 @@ final class ClusterAge {
       for (String dataset : List.of("bills", "raw")) {
         figures.add(read("age_page_" + dataset, leaders, server -> page(server, dataset)));
         figures.add(read("age_repair_" + dataset, leaders, server -> plan(server, dataset)));
+        String from =
+            Instant.now().minus(Duration.ofDays(MONTH)).truncatedTo(ChronoUnit.DAYS).toString();
+        figures.add(
+            read("age_repair_month_" + dataset, leaders, server -> plan(server, dataset, from)));
       }
       return figures;
     }
@@ -159,7 +165,11 @@ final class ClusterAge {
   }
 
   private static void plan(BenchServer server, String dataset) {
-    var request = RepairRequest.newBuilder().setName(dataset).setDryRun(true);
+    plan(server, dataset, "");
+  }
+
+  private static void plan(BenchServer server, String dataset, String from) {
+    var request = RepairRequest.newBuilder().setName(dataset).setFrom(from).setDryRun(true);
     if (datasets(server).repair(request.build()).getStepsCount() == 0) {
       throw new IllegalStateException(dataset + " needs no repair");
     }
