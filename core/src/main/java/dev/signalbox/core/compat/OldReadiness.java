@@ -41,6 +41,11 @@ final class OldReadiness {
     }
 
     @Override
+    public boolean startsFurtherKeys() {
+      return false;
+    }
+
+    @Override
     public int seriesMax() {
       return Coverage.SERIES_MAX;
     }

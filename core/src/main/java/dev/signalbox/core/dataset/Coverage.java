@@ -121,6 +121,11 @@ public record Coverage(List<Series> series, long wholeMs) {
     return endingAt(endBeforeMs(Long.MAX_VALUE));
   }
 
+  /** The last window of the latest series that ends before this one does. */
+  public Optional<DataWindow> lastBefore(DataWindow window) {
+    return endingAt(endBeforeMs(window.tick().toMs()));
+  }
+
   private Optional<DataWindow> endingAt(long endMs) {
     return list()
         .near(endMs, endMs)

@@ -22,6 +22,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -170,6 +171,57 @@ class RepairPlanTest {
             item ->
                 Objects.requireNonNull(item.window()).start().substring(8, 10) + " " + item.key())
         .containsExactly(runs.split(";"));
+  }
+
+  @Test
+  void oneKeyHasOnlyItsOwnFailures() {
+    job("bill", "on: {all: sales}, key: customer, produces: bills");
+    job("total", "on: {all: bills}, produces: totals");
+    for (int day = 20; day < 23; day++) {
+      var content = new Announcement("sales", new DataWindow(DatasetDriver.day(day)), Map.of());
+      driver.apply(new ChangeDatasets(new DatasetRequest.Announce(content, "test", "", "c" + day)));
+      driver.exit(data.oldest(), day == 21 ? 0 : 1);
+      if (day == 21) {
+        driver.exit(data.oldest(), 1);
+      }
+    }
+
+    assertThat(runsOfKey("c20")).containsExactly("bill 20", "total 20");
+    assertThat(runsOfKey("c21")).isEmpty();
+    var calendar = new DatasetCalendar(driver.state, "bills");
+    assertThat(Stream.of("c20", "c21"))
+        .map(key -> calendar.problem(key, calendar.days(key).values(), PartStates.Status.FAILED))
+        .containsExactly(Optional.of(PartStates.Status.FAILED), Optional.empty());
+  }
+
+  @Test
+  void theFailureOfARemovedKeyIsExplained() {
+    String keys = "on: {all: sales}, produces: bills, key: customer, keys: ";
+    job("bill", keys + "[acme, globex]");
+    var content = new Announcement("sales", new DataWindow(DatasetDriver.day(20)), Map.of());
+    driver.apply(new ChangeDatasets(new DatasetRequest.Announce(content, "test", "", "acme")));
+    driver.exit("bill", 1);
+    job("bill", keys + "[globex]");
+
+    assertThat(plan("bill").notes().get("bill"))
+        .anyMatch(note -> note.endsWith("no longer has; run: signalbox dismiss r1"));
+    assertThat(notes("bills", "")).singleElement(STRING).endsWith("signalbox dismiss r1");
+  }
+
+  private Stream<String> runsOfKey(String key) {
+    var scope = new RepairPlan.Scope(List.of("bill", "total"), 0, Long.MAX_VALUE, key, Set.of());
+    return new RepairPlan(driver.state, scope, ScheduleTimes::past)
+        .runs().entrySet().stream()
+            .flatMap(
+                job ->
+                    job.getValue().stream()
+                        .map(
+                            item ->
+                                job.getKey()
+                                    + " "
+                                    + Objects.requireNonNull(item.window())
+                                        .start()
+                                        .substring(8, 10)));
   }
 
   private List<String> notes(String dataset, String key) {

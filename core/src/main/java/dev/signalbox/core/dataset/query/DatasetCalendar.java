@@ -14,6 +14,7 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -39,6 +40,10 @@ public final class DatasetCalendar {
    */
   public record Day(
       DataWindow window, PartStates.Status status, @Nullable Part part, @Nullable Hold failure) {
+    boolean lacksData() {
+      return status == PartStates.Status.MISSING || status == PartStates.Status.PARTIAL;
+    }
+
     /** The run that has failed, or else the part's writer; 0 if there is none. */
     public long run() {
       return failure != null ? failure.run() : part != null ? part.run() : 0;
@@ -120,6 +125,26 @@ public final class DatasetCalendar {
     return notes;
   }
 
+  /**
+   * The problem of one key, if the dataset has a problem. A day on which the key has no input is
+   * none, unless the dataset lacks data too.
+   */
+  public Optional<PartStates.Status> problem(
+      String key, Collection<Day> days, PartStates.Status ofDataset) {
+    if (states.hasFailure(dataset, key)) {
+      return Optional.of(PartStates.Status.FAILED);
+    }
+    if (days.stream()
+        .filter(Day::lacksData)
+        .anyMatch(
+            day ->
+                ofDataset == PartStates.Status.MISSING || cause(key, day, _ -> true).isEmpty())) {
+      return Optional.of(PartStates.Status.MISSING);
+    }
+    return Optional.of(PartStates.Status.OUTDATED)
+        .filter(_ -> states.isOutdated(dataset, key, null));
+  }
+
   private boolean isBeforeHistory(Gaps.Gap gap, String key, DataWindow day) {
     return gap.isBeforeHistory()
         && state.lineage().producersOf(gap.subject()).stream()
@@ -145,7 +170,19 @@ public final class DatasetCalendar {
                   : "a run has failed with its own parameters",
               "; for what to do, run: signalbox repair --dry-run " + dataset));
     }
-    if (day.status() != PartStates.Status.MISSING && day.status() != PartStates.Status.PARTIAL) {
+    if (failure != null
+        && state
+            .jobs()
+            .get(failure.job())
+            .filter(job -> !RepairPlan.isOfRemovedKey(job, failure))
+            .isEmpty()) {
+      return Optional.of(
+          new Cause(
+              "the job or key that has failed is no longer registered",
+              "; to accept a failure, dismiss its run, as in: signalbox dismiss r"
+                  + failure.run()));
+    }
+    if (!day.lacksData()) {
       return Optional.empty();
     }
     Gaps.Gap gap = new Gaps(state, key, day.window()).of(dataset);

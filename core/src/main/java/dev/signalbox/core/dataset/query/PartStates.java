@@ -257,11 +257,7 @@ public final class PartStates extends JobWindows {
   /** FAILED, MISSING or OUTDATED if any part of the dataset is; otherwise empty. */
   public Optional<Status> problem(String dataset) {
     state.checkpoint();
-    if (holds
-        .begunOn(dataset, "", null)
-        .anyMatch(
-            hold ->
-                hold.hasFailed() && (hold.phase() == Hold.Phase.FAILED || hold.window() != null))) {
+    if (hasFailure(dataset, "")) {
       return Optional.of(Status.FAILED);
     }
     Optional<DataWindow> span = expected(dataset, lineage.producersOf(dataset));
@@ -272,6 +268,14 @@ public final class PartStates extends JobWindows {
       return Optional.of(Status.MISSING);
     }
     return Optional.of(Status.OUTDATED).filter(_ -> hasMarked(dataset, new TreeSet<>()));
+  }
+
+  boolean hasFailure(String dataset, String key) {
+    return holds
+        .begunOn(dataset, key, null)
+        .anyMatch(
+            hold ->
+                hold.hasFailed() && (hold.phase() == Hold.Phase.FAILED || hold.window() != null));
   }
 
   private boolean hasMarked(String dataset, Set<String> seen) {

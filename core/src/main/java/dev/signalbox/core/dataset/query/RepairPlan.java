@@ -20,11 +20,10 @@ import dev.signalbox.core.schedule.BackfillOrder;
 import dev.signalbox.core.schedule.BackfillRange;
 import dev.signalbox.core.schedule.DataWindow;
 import dev.signalbox.core.schedule.Tick;
-import java.util.ArrayDeque;
+import dev.signalbox.core.text.Quoting;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -93,13 +92,9 @@ public final class RepairPlan {
     this.states = new PartStates(state);
     this.scope = scope;
     this.times = times;
-    Set<String> chosen = closure(closure(scope.jobs(), this::below), this::above);
-    Set<String> ordered = new LinkedHashSet<>();
-    Set<String> all = closure(chosen, this::below);
-    Set<String> seen = new TreeSet<>();
-    all.forEach(job -> sort(job, all, seen, ordered));
-    ordered.forEach(
-        name -> state.jobs().get(name).ifPresent(job -> plan(job, chosen.contains(name))));
+    var jobs = new RepairJobs(state, scope);
+    jobs.ordered()
+        .forEach(name -> state.jobs().get(name).ifPresent(job -> plan(job, jobs.isChosen(name))));
   }
 
   /** The runs of each job, upstream jobs first. */
@@ -139,31 +134,8 @@ public final class RepairPlan {
     return orders;
   }
 
-  private Stream<String> below(String job) {
-    return lineage.outputsOf(job).stream().flatMap(name -> lineage.consumersOf(name).stream());
-  }
-
-  private Stream<String> above(String job) {
-    return Stream.concat(
-        lineage.inputsOf(job).stream().flatMap(name -> lineage.producersOf(name).stream()),
-        state.jobs().needs(job).stream());
-  }
-
-  private static Set<String> closure(
-      Collection<String> jobs, Function<String, Stream<String>> next) {
-    Set<String> all = new TreeSet<>(jobs);
-    Deque<String> open = new ArrayDeque<>(all);
-    while (!open.isEmpty()) {
-      next.apply(open.remove()).filter(all::add).forEach(open::add);
-    }
-    return all;
-  }
-
-  private void sort(String job, Set<String> among, Set<String> seen, Set<String> ordered) {
-    if (among.contains(job) && seen.add(job)) {
-      above(job).toList().forEach(other -> sort(other, among, seen, ordered));
-      ordered.add(job);
-    }
+  static boolean isOfRemovedKey(RegisteredJob job, Hold failure) {
+    return !failure.key().isEmpty() && !job.keys().isNone() && !job.keys().accepts(failure.key());
   }
 
   private void note(RegisteredJob job, String text) {
@@ -302,6 +274,12 @@ public final class RepairPlan {
       for (Hold hold : state.datasets().holds().failuresOf(job.name()).toList()) {
         state.checkpoint();
         String key = job.keys().isNone() ? "" : hold.key();
+        if (isOfRemovedKey(job, hold) && (scope.key().isEmpty() || scope.key().equals(key))) {
+          note(
+              job,
+              "has failed for the key %s, which it no longer has; run: signalbox dismiss r%d"
+                  .formatted(Quoting.quote(key), hold.run()));
+        }
         if (!inScope(key, hold.window()) || hold.isMerged()) {
           continue;
         }

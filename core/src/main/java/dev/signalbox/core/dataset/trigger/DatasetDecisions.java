@@ -184,11 +184,12 @@ public final class DatasetDecisions {
     }
     Requests.expire(step);
     Coverage before = state.datasets().coverage(request.content().dataset());
+    List<String> failed = KeylessUpdates.failedKeys(state, wanted);
     DatasetUpdate update = record(step, wanted, null, "");
     if (!id.isEmpty()) {
       step.emit(new RequestEvent.RequestRecorded(id, key, name, update.number(), hash));
     }
-    Deliveries.deliver(step, update, null, before);
+    Deliveries.deliver(step, update, null, before, failed);
     return step.accepted();
   }
 
@@ -431,7 +432,7 @@ public final class DatasetDecisions {
           .ifPresent(job -> OffTimes.updated(step, job, content.dataset(), content.window()));
     }
     Versions.ran(step, run, false);
-    Deliveries.deliver(step, update, run, before);
+    Deliveries.deliver(step, update, run, before, List.of());
   }
 
   /** Stores the update with its number and time. {@code writer} is empty without a run. */

@@ -38,7 +38,11 @@ public final class Deliveries {
 
   /** {@code run} is null for an external update. {@code before} excludes this update. */
   static void deliver(
-      Step<? extends TriggerView> step, DatasetUpdate update, @Nullable Run run, Coverage before) {
+      Step<? extends TriggerView> step,
+      DatasetUpdate update,
+      @Nullable Run run,
+      Coverage before,
+      List<String> failedKeys) {
     TriggerView state = step.state();
     List<String> causes = run == null ? List.of() : RunMetadata.causes(run);
     Pending shared = Pending.of(update, causes);
@@ -51,6 +55,9 @@ public final class Deliveries {
               ? Kind.IGNORE
               : (!own && (run == null || RunMetadata.triggers(run))) ? Kind.TRIGGER : Kind.RECHECK;
       List<String> keys = keysFor(state, job, update.key(), shared.window());
+      if (kind == Kind.TRIGGER && update.key().isEmpty()) {
+        keys = new KeylessUpdates(state, job).keys(update, keys, failedKeys, before);
+      }
       KeyBatches.apply(step, new DeferredKeys(kind, name, shared, before.wholeMs(), keys));
     }
   }

@@ -20,6 +20,11 @@ import org.jspecify.annotations.Nullable;
 
 /** The rules for waiting on datasets. Subclasses override them for older feature levels. */
 public class ReadinessRules extends RecordingRules {
+  /** Whether an update without a key starts the {@linkplain KeylessUpdates further keys}. */
+  public boolean startsFurtherKeys() {
+    return true;
+  }
+
   /** Whether the advice for a wait, which alerts store, mentions an expired run. */
   public boolean advisesOnExpiry() {
     return true;

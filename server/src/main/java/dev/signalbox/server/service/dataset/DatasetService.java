@@ -42,11 +42,9 @@ import dev.signalbox.server.service.common.RunFinder;
 import dev.signalbox.server.service.common.TaskValues;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
 
 /** Reads and updates datasets, and explains the triggers of jobs. */
 public record DatasetService(RunFinder runs, Proposals proposals, QueryPool queries) {
-  private static final Set<String> FINE = Set.of("COMPLETE", "EMPTY", "OFF", "ACTIVE");
 
   /** A page with the largest fields stays below the 4 MiB that clients accept. */
   private static final int PAGE_MAX = 500;
@@ -98,10 +96,6 @@ public record DatasetService(RunFinder runs, Proposals proposals, QueryPool quer
                             key.isEmpty() || each.getKey().isEmpty() || each.getKey().equals(key))
                     .toList());
     new DatasetDetails(messages.caller(), messages.facts()).addTo(info, key);
-    if (!key.isEmpty()
-        && info.getCalendarList().stream().allMatch(day -> FINE.contains(day.getState()))) {
-      info.clearProblem();
-    }
     return info.build();
   }
 
