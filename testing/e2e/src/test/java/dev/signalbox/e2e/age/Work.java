@@ -84,6 +84,7 @@ record Work(long bytes, long size) {
 
   /** Whether this is at most {@code growth} times the other work, or what its size justifies. */
   boolean isWithin(double growth, Work other) {
-    return bytes <= MARGIN * other.bytes * Math.max(growth, size / Math.max(1.0, other.size));
+    return bytes
+        <= MARGIN * other.bytes * Math.max(growth, size / Math.max(1.0, (double) other.size));
   }
 }
