@@ -22,7 +22,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -190,8 +189,8 @@ class RepairPlanTest {
     assertThat(runsOfKey("c21")).isEmpty();
     var calendar = new DatasetCalendar(driver.state, "bills");
     assertThat(Stream.of("c20", "c21"))
-        .map(key -> calendar.problem(key, calendar.days(key).values(), PartStates.Status.FAILED))
-        .containsExactly(Optional.of(PartStates.Status.FAILED), Optional.empty());
+        .map(key -> calendar.hasProblem(key, calendar.days(key).values(), PartStates.Status.FAILED))
+        .containsExactly(true, false);
   }
 
   @Test

@@ -126,23 +126,17 @@ public final class DatasetCalendar {
   }
 
   /**
-   * The problem of one key, if the dataset has a problem. A day on which the key has no input is
-   * none, unless the dataset lacks data too.
+   * Whether any data of one key has failed, is missing or is outdated. A day on which the key has
+   * no input counts only if the whole dataset lacks data too.
    */
-  public Optional<PartStates.Status> problem(
-      String key, Collection<Day> days, PartStates.Status ofDataset) {
-    if (states.hasFailure(dataset, key)) {
-      return Optional.of(PartStates.Status.FAILED);
-    }
-    if (days.stream()
-        .filter(Day::lacksData)
-        .anyMatch(
-            day ->
-                ofDataset == PartStates.Status.MISSING || cause(key, day, _ -> true).isEmpty())) {
-      return Optional.of(PartStates.Status.MISSING);
-    }
-    return Optional.of(PartStates.Status.OUTDATED)
-        .filter(_ -> states.isOutdated(dataset, key, null));
+  public boolean hasProblem(String key, Collection<Day> days, PartStates.Status ofDataset) {
+    return states.hasFailure(dataset, key)
+        || states.isOutdated(dataset, key, null)
+        || days.stream()
+            .filter(Day::lacksData)
+            .anyMatch(
+                day ->
+                    ofDataset == PartStates.Status.MISSING || cause(key, day, _ -> true).isEmpty());
   }
 
   private boolean isBeforeHistory(Gaps.Gap gap, String key, DataWindow day) {

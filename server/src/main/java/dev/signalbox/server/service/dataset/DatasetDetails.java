@@ -34,9 +34,10 @@ record DatasetDetails(Caller caller, DatasetFacts facts) {
     var days = calendar.days(key);
     days.forEach((date, day) -> info.addCalendar(message(date, day)));
     info.addAllNotes(calendar.notes(key, days, each -> Roles.sees(caller, each)));
-    if (!key.isEmpty() && !info.getProblem().isEmpty()) {
-      var ofDataset = PartStates.Status.valueOf(info.getProblem());
-      info.setProblem(calendar.problem(key, days.values(), ofDataset).map(Enum::name).orElse(""));
+    if (!key.isEmpty()
+        && !info.getProblem().isEmpty()
+        && !calendar.hasProblem(key, days.values(), PartStates.Status.valueOf(info.getProblem()))) {
+      info.clearProblem();
     }
     if (key.isEmpty()) {
       for (var row : calendar.rows(KEYS_MAX, KEY_DAYS)) {
