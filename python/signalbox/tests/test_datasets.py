@@ -161,3 +161,13 @@ def bill(customer: str, window_date: str) -> None:
         assert client.get_dataset("drafts").producers == ("decorated/bill",)
         plan = client.backfill("bill", "2026-02-01", "2026-02-01", dry_run=True)
         assert [(each.time.hour, each.key) for each in plan.waiting] == [(5, "acme"), (5, "globex")]
+
+
+def test_an_update_without_a_key_warns_of_keys_that_do_not_start(server, tmp_path, caplog):
+    job = "{version: 2, name: bill, on: {all: sales}, key: customer, script: exit}"
+    with apply(server, tmp_path, "keyless", job) as client:
+        client.update_dataset("sales", window="2026-01-30", key="acme")
+        assert not caplog.records
+        assert client.update_dataset("sales", window="2026-01-31") == ["keyless/bill"]
+    assert "keyless/bill does not start for 1 key" in caplog.text
+    assert "signalbox repair keyless/bill --from 2026-01-31" in caplog.text

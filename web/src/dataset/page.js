@@ -37,9 +37,19 @@ function UpdateForm({ name, datasetKey }) {
   const [end, setEnd] = useState('');
   const [fields, setFields] = useState('');
   const [withId] = useState(requestIds);
-  function submit() {
+  const [warnings, setWarnings] = useState(/** @type {string[]} */ ([]));
+  async function submit() {
     const request = { windowStart: start.trim(), windowEnd: end.trim(), key, fields: parseFields(fields) };
-    return sendWithRetries(api.updateDataset(name, withId(request)));
+    const found = (await sendWithRetries(api.updateDataset(name, withId(request)))).warnings ?? [];
+    setWarnings(found);
+    // The focused button disappears if there are warnings.
+    if (found.length) /** @type {HTMLElement | null} */ (document.querySelector('.dialog-footer button'))?.focus();
+    return !found.length;
+  }
+  if (warnings.length) {
+    return html`<${DialogForm} title="Recorded an update of ${name}">
+      ${warnings.map((text) => html`<${Notice}>Warning: ${text}<//>`)}
+    <//>`;
   }
   return html`<${DialogForm} title="Record an update of ${name}" action="Record" onSubmit=${submit}>
     <p>This can start the jobs that wait for the dataset. The window, the key and the fields are optional.</p>

@@ -49,7 +49,9 @@ export const tickColumns = (timeZone) => [
 const LAST_RUN = [
   'Last run',
   ({ lastRun, lastState }) =>
-    lastRun ? html`<a href=${runHref(lastRun)} target="_blank">${lastRun}</a> <${State} state=${lastState} />` : 'None',
+    lastState
+      ? html`${lastRun ? html`<a href=${runHref(lastRun)} target="_blank">${lastRun}</a>` : 'Deleted'} <${State} state=${lastState} />`
+      : 'None',
 ];
 
 /** @type {import('../components/table.js').Column<Api.Tick>} */
@@ -160,6 +162,7 @@ function BackfillForm({ job }) {
     })}
     <div class="field-row options">${options}</div>
     ${plan?.statefulTasks && html`<${Notice}>The backfill works on a copy of the state of ${plan.statefulTasks.join(', ')}.<//>`}
+    ${plan?.retentionWarning && html`<${Notice}>Warning: ${plan.retentionWarning}.<//>`}
     ${plan?.unready && html`<${Notice}>${plural(plan.unready, 'run')} would wait, the first for ${plan.firstUnready}.<//>`}
     ${plan && html`<${Repeats} plan=${plan} onLeaveOut=${leaveOut} /><${Plan} plan=${plan} timeZone=${timeZone} />`}
   <//>`;

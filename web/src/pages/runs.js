@@ -215,7 +215,7 @@ function MatchingRuns({ query }) {
       <//>`;
   return html`<${Card}>
     <${StateFilter} states=${states} counts=${counts} withAll=${!filter.error} />
-    ${loaded(list, ({ runs = [], nextPageToken }) => {
+    ${loaded(list, ({ runs = [], nextPageToken, retentionWarning }) => {
       // A selection never outlives its filter.
       const rows = html`<${SelectableRuns} key=${hrefWith({ page: null })} runs=${runs} outdated=${list.outdated}
         filter=${filter} total=${counted.outdated ? 0 : total} />`;
@@ -224,6 +224,7 @@ function MatchingRuns({ query }) {
         (filter.error || unresolved) &&
         html`<span role="status">${progressOf(runs, nextPageToken, scanned.scanning)}</span>`;
       return html`${runs.length ? rows : !nextPageToken && empty}
+        ${retentionWarning && html`<${Notice}>Warning: ${retentionWarning}<//>`}
         <${Pager} next=${!scanned.scanning && nextPageToken}>${summary || progress}<//>`;
     })}
   <//>`;

@@ -1,5 +1,6 @@
 """Datasets, their updates, and lineage."""
 
+import logging
 from collections.abc import Mapping
 from datetime import date, datetime, timedelta
 from typing import Literal
@@ -17,6 +18,7 @@ Direction = Literal["upstream", "downstream"]
 Kind = Literal["job", "dataset"]
 
 _NODES_MAX = 25_000
+_log = logging.getLogger("signalbox")
 
 
 def list_datasets(link: Link, namespace: str, search: str, stale: bool) -> Steps[list[Dataset]]:
@@ -75,7 +77,10 @@ def update(link: Link, request: Mapping[str, object], request_id: str | None) ->
     if request["key"]:
         yield from require_level(link, 6, "key")
     request = {**request, "request_id": request_id or new_request_id(link)}
-    return list((yield from link.call("DatasetService/Update", request)).jobs)
+    response = yield from link.call("DatasetService/Update", request)
+    for warning in response.warnings:
+        _log.warning("%s", warning)
+    return list(response.jobs)
 
 
 def lineage(

@@ -191,7 +191,7 @@ public final class Server implements AutoCloseable {
     raft.replica().workers().linkTo(new AttachedWorker.Links(this::uiUrl, config.otel().isOn()));
     store = new Store(context, cluster, archive, output);
     rules = rules(stores);
-    var backend = Services.Backend.of(cluster, store, context.blocking());
+    var backend = Services.Backend.of(cluster, store, config.retention(), context.blocking());
     services = Services.of(backend, new TokenCodec(dataDir.key()), rules, this::facts);
     security = new Security(context, keys, cluster, store.history());
     openExtensions(

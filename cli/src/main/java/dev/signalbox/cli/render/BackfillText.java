@@ -68,7 +68,11 @@ public final class BackfillText {
     Table table = new Table("TIME (" + zone + ")", "DATA SINCE", "UNTIL", "LAST RUN");
     for (Tick tick : backfill.getWaitingList()) {
       String last =
-          tick.getLastRun().isEmpty() ? "none" : tick.getLastRun() + " " + tick.getLastState();
+          tick.getLastState().isEmpty()
+              ? "none"
+              : (tick.getLastRun().isEmpty() ? "deleted" : tick.getLastRun())
+                  + " "
+                  + tick.getLastState();
       table.row(time(tick), time(tick.getWindowStart()), time(tick.getWindowEnd()), last);
     }
     int excluded = backfill.getExcludedCount();

@@ -41,6 +41,11 @@ final class OldReadiness {
     }
 
     @Override
+    public boolean tracksFormerInputs() {
+      return false;
+    }
+
+    @Override
     public boolean startsFurtherKeys() {
       return false;
     }

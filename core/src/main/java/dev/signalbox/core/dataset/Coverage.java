@@ -118,15 +118,7 @@ public record Coverage(List<Series> series, long wholeMs) {
   }
 
   public Optional<DataWindow> last() {
-    return endingAt(endBeforeMs(Long.MAX_VALUE));
-  }
-
-  /** The last window of the latest series that ends before this one does. */
-  public Optional<DataWindow> lastBefore(DataWindow window) {
-    return endingAt(endBeforeMs(window.tick().toMs()));
-  }
-
-  private Optional<DataWindow> endingAt(long endMs) {
+    long endMs = endBeforeMs(Long.MAX_VALUE);
     return list()
         .near(endMs, endMs)
         .filter(each -> each.endMs() == endMs)

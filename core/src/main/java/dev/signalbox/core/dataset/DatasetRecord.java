@@ -12,6 +12,7 @@ public sealed interface DatasetRecord
         Parts,
         ScheduleChange,
         Forgotten,
+        FormerInputs,
         DeletedDataset,
         UnregisteredJob,
         DeferredKeys {

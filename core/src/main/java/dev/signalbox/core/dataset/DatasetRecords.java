@@ -29,6 +29,7 @@ public class DatasetRecords {
   volatile ByName<OffTimes> offTimes = ByName.empty();
   volatile ByName<Profile> profiles = ByName.empty();
   volatile ByName<Forgotten> forgotten = ByName.empty();
+  volatile ByName<FormerInputs> formerInputs = ByName.empty();
   volatile ByName<DeletedDataset> deleted = ByName.empty();
   volatile ByName<UnregisteredJob> unregistered = ByName.empty();
   volatile List<DeferredKeys> deferred = List.of();
@@ -54,6 +55,7 @@ public class DatasetRecords {
     copy.offTimes = offTimes;
     copy.profiles = profiles;
     copy.forgotten = forgotten;
+    copy.formerInputs = formerInputs;
     copy.deleted = deleted;
     copy.unregistered = unregistered;
     copy.deferred = deferred;
@@ -103,6 +105,10 @@ public class DatasetRecords {
       }
     }
     return false;
+  }
+
+  public Optional<FormerInputs> formerInputs(String job) {
+    return Optional.ofNullable(formerInputs.get(job));
   }
 
   public Optional<DeletedDataset> deleted(String name) {
@@ -284,6 +290,7 @@ public class DatasetRecords {
     deleted("").ifPresent(all::add);
     all.addAll(deleted.after(""));
     all.addAll(unregistered.after(""));
+    all.addAll(formerInputs.after(""));
     all.addAll(deferred);
     return all;
   }

@@ -49,6 +49,7 @@ public final class DatasetSizes {
           Parts _,
           ScheduleChange _,
           Forgotten _,
+          FormerInputs _,
           DeletedDataset _,
           UnregisteredJob _,
           DeferredKeys _ ->
@@ -73,6 +74,7 @@ public final class DatasetSizes {
           case Parts parts -> SERIES_BYTES * parts.coverage().series().size() + parts.log().bytes();
           case ScheduleChange _ -> WINDOW_BYTES;
           case Forgotten _, DeletedDataset _ -> 0;
+          case FormerInputs former -> UPDATE_BYTES * former.inputs().size();
           case UnregisteredJob job -> HeapSize.of(job.datasets());
           case DeferredKeys change -> HeapSize.of(change.keys());
           case OffTimes times -> WINDOW_BYTES * times.spans().size();

@@ -180,6 +180,8 @@ public final class Datasets extends DatasetRecords {
       case Inbox inbox -> change(inbox, removed);
       case Parts own -> change(own, removed);
       case Forgotten lost -> forgotten = replace(forgotten, lost.id(), lost, removed);
+      case FormerInputs former ->
+          formerInputs = replace(formerInputs, former.name(), former, removed);
       case DeletedDataset gone -> change(gone, removed);
       case UnregisteredJob job -> change(job, removed);
       case DeferredKeys change -> change(change, removed);

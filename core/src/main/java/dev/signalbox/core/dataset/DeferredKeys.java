@@ -24,7 +24,10 @@ public record DeferredKeys(
      * Completes the window as empty. {@code detail} is the run of the loop that lacked the keys.
      */
     COMPLETE,
-    /** Marks the job's runs as outdated. */
+    /**
+     * Marks the job's runs as outdated. If {@code detail} is not 0, the windows are those of all
+     * updates from that number on.
+     */
     OUTDATE,
     /** Delivers the update. {@code detail} is the dataset's earlier {@link Coverage#wholeMs}. */
     TRIGGER,

@@ -205,6 +205,11 @@ public final class Holds {
         .flatMap(failed -> failed.stream().findFirst());
   }
 
+  /** The oldest failed write of each namespace, without merged ones. Any thread may call this. */
+  public Stream<Hold> oldestFailures() {
+    return failedByNamespace.after("").stream().flatMap(failed -> failed.stream().limit(1));
+  }
+
   /** The most failed writes in one namespace, merged or not. Any thread may call this. */
   public int mostFailures(boolean merged) {
     return (merged ? mergedByNamespace : failedByNamespace)

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Keeps the dataset state in line with the registered jobs. */
 public final class JobChanges {
@@ -41,13 +42,14 @@ public final class JobChanges {
     } else if (facts || !earlier.trigger().isNone()) {
       datasets.inboxesOf(name).forEach(inbox -> DatasetsChanged.remove(step, inbox));
     }
-    if (job == null || !job.keys().param().equals(before.get(former).orElse(job).keys().param())) {
-      datasets.parts().runs(name).toList().forEach(runs -> DatasetsChanged.remove(step, runs));
+    boolean keepsRuns = keepsRuns(step.state(), name, job, before.get(former).orElse(null));
+    if (!keepsRuns) {
+      removeRuns(step, name);
     }
     if (job == null) {
-      datasets.forgotten(true, name).forEach(old -> DatasetsChanged.remove(step, old));
       datasets.deferred().stream()
-          .filter(change -> !change.kind().writes() && change.job().equals(name))
+          .filter(change -> change.job().equals(name))
+          .filter(change -> keepsRuns ? change.kind().delivers() : !change.kind().writes())
           .forEach(old -> DatasetsChanged.remove(step, old));
       datasets.reportedBy(name).ifPresent(old -> DatasetsChanged.remove(step, old));
       datasets.scheduleChange(name).ifPresent(old -> DatasetsChanged.remove(step, old));
@@ -61,6 +63,33 @@ public final class JobChanges {
         .filter(_ -> !schedule.equals(before.get(former).orElseThrow().schedule()))
         .ifPresent(old -> old.rescheduled(step, schedule));
     FreshnessAlerts.configure(step, name, earlier.freshness(), keys.freshness());
+  }
+
+  /** A deleted job's runs say whether its datasets are outdated, so they stay with those. */
+  private static boolean keepsRuns(
+      DatasetView state, String name, @Nullable RegisteredJob job, @Nullable RegisteredJob old) {
+    Datasets datasets = state.datasets();
+    if (job == null) {
+      return state.recordingRules().tracksFormerInputs()
+          && datasets.writtenBy(name).findAny().isPresent();
+    }
+    String param = job.keys().param();
+    return old != null
+        ? param.equals(old.keys().param())
+        : (datasets.formerInputs(name).filter(own -> own.keyParam().equals(param)).isPresent()
+            && datasets.writtenBy(name).anyMatch(state.lineage().outputsOf(name)::contains));
+  }
+
+  /** Removes what is known of the job's runs. Returns the number of records. */
+  public static int removeRuns(Step<? extends DatasetView> step, String job) {
+    Datasets datasets = step.state().datasets();
+    List<DatasetRecord> records = new ArrayList<>(datasets.parts().runs(job).toList());
+    datasets.formerInputs(job).ifPresent(records::add);
+    if (step.state().jobs().get(job).isEmpty()) {
+      records.addAll(datasets.forgotten(true, job));
+    }
+    records.forEach(old -> DatasetsChanged.remove(step, old));
+    return records.size();
   }
 
   /** Deletes a dataset's updates, parts and failures. Returns the number of its records. */
@@ -83,7 +112,18 @@ public final class JobChanges {
         .filter(change -> change.kind().writes() && change.name().equals(name))
         .forEach(records::add);
     int keys = datasets.parts().keyedCount(name);
+    List<String> deletedWriters =
+        datasets
+            .parts()
+            .shares(name)
+            .map(Parts::job)
+            .distinct()
+            .filter(job -> !job.isEmpty() && step.state().jobs().get(job).isEmpty())
+            .toList();
     records.forEach(old -> DatasetsChanged.remove(step, old));
+    deletedWriters.stream()
+        .filter(job -> datasets.writtenBy(job).findAny().isEmpty())
+        .forEach(job -> removeRuns(step, job));
     dataset
         .filter(_ -> step.state().recordingRules().boundsGrowth())
         .ifPresent(old -> DeletedDataset.record(step, old));
@@ -118,6 +158,12 @@ public final class JobChanges {
       Step<? extends DatasetView> step, JobRegistry before, String from, String to) {
     Datasets datasets = step.state().datasets();
     PartIndex index = datasets.parts();
+    // The new name may be that of a deleted job.
+    removeRuns(step, to);
+    datasets
+        .formerInputs(from)
+        .ifPresent(
+            old -> DatasetsChanged.store(step, new FormerInputs(to, old.keyParam(), old.inputs())));
     // A job with live runs cannot be renamed, except for those under its former names.
     Stream<Hold> live =
         before.get(from).orElseThrow().metadata().formerNames().stream()

@@ -26,6 +26,11 @@ public class RecordingRules {
     return true;
   }
 
+  /** Whether a deleted job keeps its runs, and jobs remember their {@link FormerInputs}. */
+  public boolean tracksFormerInputs() {
+    return true;
+  }
+
   public Optional<DataWindow> windowOf(Map<String, String> params) {
     return DataWindow.ofRun(params);
   }

@@ -142,6 +142,16 @@ public final class Versions {
     }
   }
 
+  /** Marks the key's runs for the windows that this update, or a later one, has written. */
+  public static void outdateFrom(
+      Step<? extends DatasetView> step, String job, String dataset, String key, long number) {
+    step.state().datasets().parts().seenBy(dataset, key).stream()
+        .filter(parts -> parts.version() >= number)
+        .flatMap(parts -> Stream.concat(Stream.ofNullable(parts.whole()), parts.log().all()))
+        .filter(part -> part.version() >= number)
+        .forEach(part -> outdate(step, job, dataset, List.of(key), part.window()));
+  }
+
   /** The job's runs that read this key of their inputs. */
   public static List<Parts> runsFor(DatasetFacts state, String job, String key) {
     PartIndex index = state.datasets().parts();

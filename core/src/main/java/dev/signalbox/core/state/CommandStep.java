@@ -10,6 +10,7 @@ import dev.signalbox.core.dataset.WithheldUpdates;
 import dev.signalbox.core.dataset.trigger.DatasetDecisions;
 import dev.signalbox.core.dataset.trigger.Deliveries;
 import dev.signalbox.core.dataset.trigger.HoldDecisions;
+import dev.signalbox.core.dataset.trigger.InputChanges;
 import dev.signalbox.core.dataset.trigger.ReadinessRules;
 import dev.signalbox.core.dataset.trigger.RunStarts;
 import dev.signalbox.core.dataset.trigger.Wakeups;
@@ -91,6 +92,8 @@ final class CommandStep implements Step<State> {
     if (event instanceof RegistryEvent.JobsChanged(List<RegisteredJob> jobs, List<String> gone)) {
       jobs.forEach(job -> JobChanges.changed(this, job.name(), before));
       gone.forEach(job -> JobChanges.changed(this, job, before));
+      jobs.forEach(job -> InputChanges.changed(this, job.name(), before));
+      gone.forEach(job -> InputChanges.changed(this, job, before));
       gone.forEach(this::discardWorkingCopies);
       jobs.forEach(job -> new Leftovers(this).registered(job.name()));
       gone.forEach(job -> new Leftovers(this).deleted(job, before));

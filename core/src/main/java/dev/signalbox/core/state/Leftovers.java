@@ -83,6 +83,7 @@ final class Leftovers {
     if (state.readinessRules().boundsGrowth()
         && (!named.isEmpty()
             || state.taskStates().hasJob(job)
+            || datasets.parts().runs(job).findAny().isPresent()
             || datasets.writtenBy(job).findAny().isPresent()
             || datasets.holds().failuresOf(job).findAny().isPresent())) {
       DatasetsChanged.store(step, new UnregisteredJob(job, state.timeMs(), named));
@@ -114,7 +115,7 @@ final class Leftovers {
   private void expire(UnregisteredJob job, List<TaskStates.Stored> stored) {
     // All at once, so that a job that is applied again finds all of its state or none.
     stored.forEach(each -> step.emit(new TaskStateStored(each.deleted())));
-    room -= stored.size();
+    room -= stored.size() + JobChanges.removeRuns(step, job.name());
     List<Hold> failures = datasets.holds().failuresOf(job.name()).toList();
     Set<String> names = new TreeSet<>(job.datasets());
     datasets.writtenBy(job.name()).forEach(names::add);

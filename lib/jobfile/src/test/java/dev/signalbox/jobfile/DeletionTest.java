@@ -114,6 +114,20 @@ class DeletionTest {
   }
 
   @Test
+  void theRunsOfADeletedConsumerExpireToo() {
+    driver.register("{name: c, script: x, on: {all: a}, produces: b}");
+    data().update("a", 1);
+    data().drain();
+    delete("c");
+    reachLimit();
+    assertThat(datasets().parts().runs("c")).hasSize(1);
+
+    passDays(400);
+
+    assertThat(driver.state.budget().bytes("default")).isZero();
+  }
+
+  @Test
   void aJobThatIsAppliedAgainKeepsEverything() {
     runAndDeleteLoad();
     reachLimit();

@@ -1,13 +1,20 @@
 package dev.signalbox.jobfile;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
 import dev.signalbox.core.dataset.ChangeDatasets;
 import dev.signalbox.core.dataset.DatasetRequest;
+import dev.signalbox.core.dataset.query.RepairPlan;
+import dev.signalbox.core.dataset.query.UnstartedKeys;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.schedule.BackfillOrder;
+import dev.signalbox.core.schedule.DataWindow;
 import dev.signalbox.core.schedule.ScheduleCommand;
+import dev.signalbox.jobfile.schedule.ScheduleTimes;
 import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -33,18 +40,57 @@ class KeylessUpdatesTest {
 
   @ParameterizedTest
   @EnumSource(names = {"L6", "L7"})
-  void aNewWindowContinuesTheKeysOfTheLast(FeatureLevel level) {
+  void theOtherKeysAreNotStartedAndTheWarningsAdviceWorks(FeatureLevel level) {
     DatasetDriver data = start(level);
+    driver.register("{version: 2, name: total, script: x, on: {all: bills}}");
     update("sales", 20, "departed");
     update("sales", 21, "acme");
-    update("sales", 21, "globex");
     data.drain();
 
-    update("sales", 22, "");
-    assertThat(keys(data))
-        .isEqualTo(level == FeatureLevel.L6 ? List.of() : List.of("acme", "globex"));
+    update("sales", 21, "");
+
+    assertThat(data.drain()).singleElement(STRING).startsWith("bill acme 2026-02-21");
+    String advice =
+        "run: signalbox dataset update bills --window 2026-02-21T00:00:00Z/2026-02-22T00:00:00Z";
+    assertThat(warnings(21))
+        .singleElement(STRING)
+        .contains("does not start for 1 key that had no data in this window, such as \"departed\"")
+        .endsWith(advice);
+    assertThat(plan().runs().get("bill")).map(RepairPlan.Item::key).containsExactly("departed");
+    assertThat(plan().notes().get("bill")).singleElement(STRING).endsWith(advice);
+
+    update("bills", 21, "");
+
+    assertThat(data.drain()).singleElement(STRING).startsWith("total 2026-02-21");
+    assertThat(plan().runs()).isEmpty();
+  }
+
+  @Test
+  void onlyKeysThatDoNotStartCauseAWarning() {
+    DatasetDriver data = start(FeatureLevel.L7);
+    update("sales", 20, "acme");
+    update("sales", 20, "globex");
+    data.drain();
+
     update("sales", 20, "");
-    assertThat(keys(data)).containsExactly("departed");
+    update("sales", 21, "");
+
+    assertThat(warnings(20)).isEmpty();
+    assertThat(warnings(21)).singleElement(STRING).contains("for 2 keys");
+    assertThat(keys(data)).containsExactly("acme", "globex");
+    assertThat(plan().runs().get("bill"))
+        .map(RepairPlan.Item::key)
+        .containsExactly("acme", "globex");
+  }
+
+  private List<String> warnings(int day) {
+    return new UnstartedKeys(driver.state)
+        .warnings("sales", new DataWindow(DatasetDriver.day(day)), _ -> true);
+  }
+
+  private RepairPlan plan() {
+    var scope = new RepairPlan.Scope(List.of("bill"), 0, Long.MAX_VALUE, "", Set.of());
+    return new RepairPlan(driver.state, scope, ScheduleTimes::past);
   }
 
   @ParameterizedTest

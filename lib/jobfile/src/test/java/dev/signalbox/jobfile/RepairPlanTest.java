@@ -173,7 +173,7 @@ class RepairPlanTest {
   }
 
   @Test
-  void oneKeyHasOnlyItsOwnFailures() {
+  void theRepairOfOneKeyNamesTheRunsThatItDoesNotCause() {
     job("bill", "on: {all: sales}, key: customer, produces: bills");
     job("total", "on: {all: bills}, produces: totals");
     for (int day = 20; day < 23; day++) {
@@ -185,12 +185,15 @@ class RepairPlanTest {
       }
     }
 
-    assertThat(runsOfKey("c20")).containsExactly("bill 20", "total 20");
-    assertThat(runsOfKey("c21")).isEmpty();
-    var calendar = new DatasetCalendar(driver.state, "bills");
-    assertThat(Stream.of("c20", "c21"))
-        .map(key -> calendar.hasProblem(key, calendar.days(key).values(), PartStates.Status.FAILED))
-        .containsExactly(true, false);
+    var scope = new RepairPlan.Scope(List.of("bill"), 0, Long.MAX_VALUE, "c20", Set.of());
+    var plan = new RepairPlan(driver.state, scope, ScheduleTimes::past);
+
+    assertThat(plan.runs().get("bill")).map(RepairPlan.Item::key).containsExactly("c20");
+    assertThat(plan.runs().get("total"))
+        .map(item -> Objects.requireNonNull(item.window()).tick())
+        .contains(DatasetDriver.day(20), DatasetDriver.day(21));
+    assertThat(plan.notes().get("total"))
+        .anyMatch(note -> note.startsWith("has no keys, so 1 of its runs are not caused by"));
   }
 
   @Test
@@ -205,22 +208,6 @@ class RepairPlanTest {
     assertThat(plan("bill").notes().get("bill"))
         .anyMatch(note -> note.endsWith("no longer has; run: signalbox dismiss r1"));
     assertThat(notes("bills", "")).singleElement(STRING).endsWith("signalbox dismiss r1");
-  }
-
-  private Stream<String> runsOfKey(String key) {
-    var scope = new RepairPlan.Scope(List.of("bill", "total"), 0, Long.MAX_VALUE, key, Set.of());
-    return new RepairPlan(driver.state, scope, ScheduleTimes::past)
-        .runs().entrySet().stream()
-            .flatMap(
-                job ->
-                    job.getValue().stream()
-                        .map(
-                            item ->
-                                job.getKey()
-                                    + " "
-                                    + Objects.requireNonNull(item.window())
-                                        .start()
-                                        .substring(8, 10)));
   }
 
   private List<String> notes(String dataset, String key) {

@@ -46,6 +46,7 @@ import dev.signalbox.server.service.secret.DataSources;
 import dev.signalbox.server.service.webhook.WebhookService;
 import dev.signalbox.server.store.Store;
 import dev.signalbox.server.store.output.OutputSource;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
@@ -73,16 +74,18 @@ public record Services(
       ReplicatedState replica,
       Proposals proposals,
       RunHistory history,
+      Duration retention,
       OutputSource output,
       TaskInput input,
       ClusterAdmin admin,
       Executor blocking) {
-    public static Backend of(Cluster cluster, Store store, Executor blocking) {
+    public static Backend of(Cluster cluster, Store store, Duration retention, Executor blocking) {
       Replica replica = cluster.replica();
       return new Backend(
           replica,
           replica.commands(),
           store.history(),
+          retention,
           store.outputs(),
           cluster.input(),
           cluster.admin(),
@@ -106,7 +109,7 @@ public record Services(
         new FetchService(runs, backend.output(), backend.input(), rules),
         new RunControl(runs, proposals, rules.suspensions(), backend.blocking()),
         jobs,
-        new BackfillService(replica, jobs, runs.history()),
+        new BackfillService(replica, jobs, runs.history(), backend.retention()),
         new EventService(jobs, submits, rules.limits().batchMax()),
         new WebhookService(replica, submits, rules, InstantSource.system(), System::nanoTime),
         ValueService.ofSecrets(replica, proposals, rules.secrets()),

@@ -130,7 +130,9 @@ public final class FakeReplica
 
   /** All API services, backed by this fake. */
   public Services service(ServiceLimits limits, Executor executor) {
-    var backend = new Services.Backend(this, this, this, this, this, new OneServer(), executor);
+    var backend =
+        new Services.Backend(
+            this, this, this, Duration.ofDays(15), this, this, new OneServer(), executor);
     return Services.of(backend, new TokenCodec(new byte[32]), rules(limits), this::facts);
   }
 

@@ -19,6 +19,7 @@ class RebuildSimulationTest {
     assertThat(Seeds.allPass("--rebuild", 0, 12))
         .contains("shown as OUTDATED", "shown as FAILED", "shown as PARTIAL", "shown as MISSING")
         .contains("failed check", "rename", "new schedule", "skipped times", "retry", "release")
+        .contains("delete", "update by hand")
         .contains("CUMULATIVE by BACKFILL", "long wait", "fresh result", "something to repair");
   }
 

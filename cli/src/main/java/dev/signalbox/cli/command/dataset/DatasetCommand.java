@@ -121,6 +121,9 @@ public final class DatasetCommand extends CommandGroup {
             .setAuthor(JobFiles.author(context))
             .build();
     var response = target.call(context, DatasetServiceGrpc.getUpdateMethod(), request);
+    response
+        .getWarningsList()
+        .forEach(text -> context.terminal().printErr("warning: " + text + "\n"));
     String jobs =
         response.getJobsCount() == 0 ? "no job" : DatasetText.names(response.getJobsList());
     // With a generated request id, a duplicate can only be this command's own retry.

@@ -23,6 +23,7 @@ import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -178,8 +179,9 @@ public final class BackfillCommand extends ClientCommand {
     if (!backfill.getCalendarWarning().isEmpty()) {
       context.terminal().printErr(backfill.getCalendarWarning() + "\n");
     }
-    backfill
-        .getUpstreamWarningsList()
+    Stream.concat(
+            backfill.getUpstreamWarningsList().stream(), Stream.of(backfill.getRetentionWarning()))
+        .filter(text -> !text.isEmpty())
         .forEach(text -> context.terminal().printErr("warning: " + text + "\n"));
     warnOfState(backfill);
     target

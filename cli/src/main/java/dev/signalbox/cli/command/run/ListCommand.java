@@ -154,6 +154,7 @@ public final class ListCommand extends ClientCommand {
     List<Run> shown = new ArrayList<>();
     int left = limit;
     String next = pageToken;
+    String warning;
     try (Session session = open()) {
       do {
         ListRequest page = request.setPageToken(next).setPageSize(Math.min(left, PAGE_MAX)).build();
@@ -168,13 +169,17 @@ public final class ListCommand extends ClientCommand {
         }
         left -= found.getRunsCount();
         next = found.getNextPageToken();
+        warning = found.getRetentionWarning();
       } while (left > 0 && !next.isEmpty());
       if (!target.json) {
         print(shown, session.options());
       }
     }
+    terminal.flush();
+    if (!warning.isEmpty()) {
+      terminal.printErr("warning: " + warning + "\n");
+    }
     if (!next.isEmpty()) {
-      terminal.flush();
       terminal.printErr("more: --page-token " + next + ", or a higher --limit\n");
     }
     return ExitCode.SUCCEEDED;

@@ -125,18 +125,11 @@ public final class DatasetCalendar {
     return notes;
   }
 
-  /**
-   * Whether any data of one key has failed, is missing or is outdated. A day on which the key has
-   * no input counts only if the whole dataset lacks data too.
-   */
-  public boolean hasProblem(String key, Collection<Day> days, PartStates.Status ofDataset) {
+  /** Whether any data of one key has failed, is missing or is outdated. */
+  public boolean hasProblem(String key, Collection<Day> days) {
     return states.hasFailure(dataset, key)
         || states.isOutdated(dataset, key, null)
-        || days.stream()
-            .filter(Day::lacksData)
-            .anyMatch(
-                day ->
-                    ofDataset == PartStates.Status.MISSING || cause(key, day, _ -> true).isEmpty());
+        || days.stream().anyMatch(Day::lacksData);
   }
 
   private boolean isBeforeHistory(Gaps.Gap gap, String key, DataWindow day) {

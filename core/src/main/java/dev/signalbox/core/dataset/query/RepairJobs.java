@@ -16,6 +16,7 @@ final class RepairJobs {
   private final DatasetFacts state;
   private final Lineage lineage;
   private final Set<String> chosen;
+  private final Set<String> keyedBelow;
   private final Set<String> ordered = new LinkedHashSet<>();
 
   RepairJobs(DatasetFacts state, RepairPlan.Scope scope) {
@@ -25,12 +26,7 @@ final class RepairJobs {
     Set<String> all = closure(chosen, this::below);
     Set<String> seen = new TreeSet<>();
     all.forEach(job -> sort(job, all, seen));
-    if (!scope.key().isEmpty()) {
-      // A job that sums up all keys only follows this one. Its other gaps are those of other keys.
-      closure(scope.jobs().stream().filter(this::hasKeys).toList(), this::below).stream()
-          .filter(job -> !hasKeys(job))
-          .forEach(chosen::remove);
-    }
+    keyedBelow = closure(scope.jobs().stream().filter(this::hasKeys).toList(), this::below);
   }
 
   /** Upstream jobs first. */
@@ -43,6 +39,11 @@ final class RepairJobs {
    */
   boolean isChosen(String job) {
     return chosen.contains(job);
+  }
+
+  /** Whether the job has no keys, but is downstream of a job with keys that is to be repaired. */
+  boolean joinsKeys(String job) {
+    return keyedBelow.contains(job) && !hasKeys(job);
   }
 
   private boolean hasKeys(String job) {

@@ -95,6 +95,9 @@ public final class RepairPlan {
     var jobs = new RepairJobs(state, scope);
     jobs.ordered()
         .forEach(name -> state.jobs().get(name).ifPresent(job -> plan(job, jobs.isChosen(name))));
+    jobs.ordered().stream()
+        .filter(name -> !scope.key().isEmpty() && jobs.joinsKeys(name))
+        .forEach(name -> state.jobs().get(name).ifPresent(this::noteOtherKeys));
   }
 
   /** The runs of each job, upstream jobs first. */
@@ -181,9 +184,25 @@ public final class RepairPlan {
     if (!open.isEmpty()) {
       runs.put(job.name(), open.subList(0, Math.min(open.size(), BackfillOrder.TICKS_MAX)));
       noteRepetitions(job, open);
+      new UnstartedKeys(state).notes(job, open, states).forEach(text -> note(job, text));
       if (job.paused()) {
         note(job, "is paused; run: signalbox job resume " + job.name());
       }
+    }
+  }
+
+  private void noteOtherKeys(RegisteredJob job) {
+    List<String> inputs = lineage.inputsOf(job.name());
+    long others =
+        runs.getOrDefault(job.name(), List.of()).stream()
+            .flatMap(item -> Stream.ofNullable(item.window()))
+            .filter(window -> inputs.stream().noneMatch(name -> willWrite(name, "", window)))
+            .count();
+    if (others > 0) {
+      note(
+          job,
+          "has no keys, so %d of its runs are not caused by this key, and may wait for others; choose a range with --from and --to"
+              .formatted(others));
     }
   }
 

@@ -73,7 +73,7 @@ public record Blocker(
             : "");
   }
 
-  /** Like {@link #advise}, for a user who asks later, when a failed run may have expired. */
+  /** Like {@link #advise}, but also says what to do if retention has deleted the failed run. */
   public String explain(String consumer, TriggerView state, Predicate<String> visible) {
     return advise(consumer, state.lineage(), visible)
         + ((kind == Kind.FAILED && visible.test(job) && state.readinessRules().advisesOnExpiry())

@@ -56,7 +56,7 @@ public final class Deliveries {
               : (!own && (run == null || RunMetadata.triggers(run))) ? Kind.TRIGGER : Kind.RECHECK;
       List<String> keys = keysFor(state, job, update.key(), shared.window());
       if (kind == Kind.TRIGGER && update.key().isEmpty()) {
-        keys = new KeylessUpdates(state, job).keys(update, keys, failedKeys, before);
+        keys = new KeylessUpdates(state, job).keys(update, keys, failedKeys);
       }
       KeyBatches.apply(step, new DeferredKeys(kind, name, shared, before.wholeMs(), keys));
     }

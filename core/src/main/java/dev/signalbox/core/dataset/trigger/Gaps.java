@@ -30,14 +30,14 @@ public record Gaps(DatasetFacts state, String key, DataWindow window) {
    * An outlook, with the command that fills the gap.
    *
    * @param subject the job or dataset that the command names
+   * @param isBeforeHistory whether only a repair with an earlier start fills the gap
    */
-  public record Gap(Outlook outlook, String subject, String command) {
+  public record Gap(Outlook outlook, String subject, String command, boolean isBeforeHistory) {
     static final Gap NONE = new Gap(Outlook.EXPECTED, "", "");
     static final Comparator<Gap> ORDER = Comparator.comparing(Gap::outlook);
 
-    /** Whether only a repair with an earlier start fills the gap. */
-    public boolean isBeforeHistory() {
-      return command.startsWith("signalbox repair " + subject + " --from ");
+    Gap(Outlook outlook, String subject, String command) {
+      this(outlook, subject, command, false);
     }
 
     static Gap ofPaused(String job) {
@@ -93,17 +93,15 @@ public record Gaps(DatasetFacts state, String key, DataWindow window) {
     }
     return (job.schedule().isNone() && !TriggerWindows.applyTo(job.schedule()))
         ? unknown(dataset)
-        : new Gap(Outlook.NEVER, dataset, "signalbox repair " + dataset + from(coverage));
+        : repair(dataset, coverage);
   }
 
   /** A repair begins with the dataset's first window, unless it is given an earlier one. */
-  private String from(Coverage coverage) {
-    return coverage
-            .first()
-            .filter(first -> first.tick().fromMs() <= window.tick().fromMs())
-            .isPresent()
-        ? ""
-        : " --from " + window.start();
+  private Gap repair(String dataset, Coverage coverage) {
+    boolean earlier =
+        coverage.first().filter(first -> first.tick().fromMs() <= window.tick().fromMs()).isEmpty();
+    String command = "signalbox repair " + dataset + (earlier ? " --from " + window.start() : "");
+    return new Gap(Outlook.NEVER, dataset, command, earlier);
   }
 
   private boolean isScheduled(String dataset, RegisteredJob job, Coverage coverage) {

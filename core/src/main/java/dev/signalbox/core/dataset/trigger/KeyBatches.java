@@ -79,7 +79,14 @@ public final class KeyBatches {
                                   share,
                                   Objects.requireNonNull(update.window()),
                                   change.detail())));
-      case OUTDATE -> Versions.outdate(step, job, update.dataset(), keys, update.window());
+      case OUTDATE -> {
+        if (change.detail() == 0) {
+          Versions.outdate(step, job, update.dataset(), keys, update.window());
+        } else {
+          keys.forEach(
+              key -> Versions.outdateFrom(step, job, update.dataset(), key, change.detail()));
+        }
+      }
       case TRIGGER, RECHECK, IGNORE, TRIGGER_EMPTY -> Deliveries.deliverTo(step, change, keys);
     }
   }

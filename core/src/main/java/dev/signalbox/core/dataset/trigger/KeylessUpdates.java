@@ -1,6 +1,5 @@
 package dev.signalbox.core.dataset.trigger;
 
-import dev.signalbox.core.dataset.Coverage;
 import dev.signalbox.core.dataset.DatasetUpdate;
 import dev.signalbox.core.dataset.Hold;
 import dev.signalbox.core.dataset.Versions;
@@ -25,14 +24,11 @@ record KeylessUpdates(TriggerView state, RegisteredJob job) {
   }
 
   /**
-   * Adds the failed keys, and those that have run the window in a backfill. If there is still none,
-   * the window is new, and a user's update continues the keys of the one before.
+   * Adds the failed keys, and those that have run the window in a backfill.
    *
    * @param triggered the keys that wait for the window, or that earlier updates have started for it
-   * @param before the dataset's windows before the update
    */
-  List<String> keys(
-      DatasetUpdate update, List<String> triggered, List<String> failed, Coverage before) {
+  List<String> keys(DatasetUpdate update, List<String> triggered, List<String> failed) {
     if (!state.readinessRules().startsFurtherKeys()
         || job.keys().isNone()
         || !job.keys().values().isEmpty()) {
@@ -44,13 +40,6 @@ record KeylessUpdates(TriggerView state, RegisteredJob job) {
     DataWindow window = update.content().window();
     if (window != null) {
       ran(dataset, window).forEach(keys::add);
-      // With several datasets, the keys come with the updates of the others.
-      if (keys.isEmpty()
-          && !before.overlaps(window)
-          && update.producer().run() == 0
-          && job.schedule().datasets().trigger().datasets().size() == 1) {
-        before.lastBefore(window).stream().flatMap(last -> ran(dataset, last)).forEach(keys::add);
-      }
     }
     return List.copyOf(keys);
   }

@@ -6,6 +6,7 @@ import dev.signalbox.core.dataset.DatasetsChanged;
 import dev.signalbox.core.dataset.DeferredKeys;
 import dev.signalbox.core.dataset.DeletedDataset;
 import dev.signalbox.core.dataset.Forgotten;
+import dev.signalbox.core.dataset.FormerInputs;
 import dev.signalbox.core.dataset.Freshness;
 import dev.signalbox.core.dataset.Hold;
 import dev.signalbox.core.dataset.Inbox;
@@ -215,6 +216,7 @@ public final class Wakeups {
           Parts _,
           ScheduleChange _,
           Forgotten _,
+          FormerInputs _,
           DeletedDataset _,
           UnregisteredJob _,
           DeferredKeys _ -> {}

@@ -1,5 +1,6 @@
 package dev.signalbox.server.raft.search;
 
+import dev.signalbox.core.job.FullName;
 import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +30,10 @@ public record NameFilter(@Nullable Set<String> namespaces, String exact, String 
   /** Whether the filter checks only the namespace. */
   public boolean ignoresName() {
     return exact.isEmpty() && search.isEmpty();
+  }
+
+  public boolean matches(String job) {
+    return matchesNamespace(FullName.namespace(job)) && matchesName(job);
   }
 
   boolean matchesNamespace(String namespace) {

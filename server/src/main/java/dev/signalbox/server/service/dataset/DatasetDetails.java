@@ -34,9 +34,7 @@ record DatasetDetails(Caller caller, DatasetFacts facts) {
     var days = calendar.days(key);
     days.forEach((date, day) -> info.addCalendar(message(date, day)));
     info.addAllNotes(calendar.notes(key, days, each -> Roles.sees(caller, each)));
-    if (!key.isEmpty()
-        && !info.getProblem().isEmpty()
-        && !calendar.hasProblem(key, days.values(), PartStates.Status.valueOf(info.getProblem()))) {
+    if (!key.isEmpty() && !calendar.hasProblem(key, days.values())) {
       info.clearProblem();
     }
     if (key.isEmpty()) {

@@ -16,8 +16,10 @@ import dev.signalbox.core.auth.Role;
 import dev.signalbox.core.dataset.ChangeDatasets;
 import dev.signalbox.core.dataset.DatasetRequest;
 import dev.signalbox.core.dataset.Freshness;
+import dev.signalbox.core.dataset.FrozenFacts;
 import dev.signalbox.core.dataset.Inbox;
 import dev.signalbox.core.dataset.query.TriggerReasons;
+import dev.signalbox.core.dataset.query.UnstartedKeys;
 import dev.signalbox.core.dataset.trigger.BlockedWaits;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Bounds;
@@ -144,7 +146,18 @@ public record DatasetService(RunFinder runs, Proposals proposals, QueryPool quer
             DatasetMessages.of(caller, runs.replica())
                 .jobs(name, DatasetEdge.Kind.ON::equals)
                 .toList())
+        .addAllWarnings(request.getKey().isEmpty() ? unstartedKeys(caller, content) : List.of())
         .build();
+  }
+
+  private List<String> unstartedKeys(Caller caller, Announcement update) {
+    DataWindow window = update.window();
+    if (window == null || !runs.replica().state().datasets().parts().isKeyed(update.dataset())) {
+      return List.of();
+    }
+    OwnWrites.await(runs.replica());
+    return new UnstartedKeys(runs.replica().read(state -> FrozenFacts.of(state, () -> {})))
+        .warnings(update.dataset(), window, job -> Roles.sees(caller, job));
   }
 
   private TriggerStatus trigger(Caller caller, TriggerRequest request) {

@@ -11,6 +11,7 @@ import dev.signalbox.api.v1.ListBackfillsRequest;
 import dev.signalbox.api.v1.ListBackfillsResponse;
 import dev.signalbox.core.auth.Role;
 import dev.signalbox.core.codec.Hashes;
+import dev.signalbox.core.dataset.FrozenFacts;
 import dev.signalbox.core.dataset.TriggerWindows;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.expression.JobParameters;
@@ -51,6 +52,7 @@ import dev.signalbox.server.service.common.ListQueries;
 import dev.signalbox.server.service.common.OwnWrites;
 import dev.signalbox.server.service.common.Roles;
 import dev.signalbox.server.service.common.RunMessages;
+import java.time.Duration;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -67,7 +69,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Serves backfills, which run a job for past times. Calls may block on other servers. */
-public record BackfillService(ReplicatedState replica, JobService jobs, RunHistory history) {
+public record BackfillService(
+    ReplicatedState replica, JobService jobs, RunHistory history, Duration retention) {
   private static final List<String> ACTIONS =
       Arrays.stream(Backfill.Action.values()).map(Enum::name).toList();
 
@@ -81,12 +84,8 @@ public record BackfillService(ReplicatedState replica, JobService jobs, RunHisto
   public dev.signalbox.api.v1.Backfill begin(Caller caller, BackfillRequest request) {
     RegisteredJob job = jobs.registered(caller, Role.RUNNER, request.getJob());
     List<Tick> ticks = ticks(job, request);
-    var times =
-        new BackfillTimes(
-            job,
-            request.getNewestFirst() ? ticks.reversed() : ticks,
-            request.getOnlyList(),
-            history);
+    BackfillTimes times =
+        times(job, request.getNewestFirst() ? ticks.reversed() : ticks, request.getOnlyList());
     var keys = new BackfillKeys(replica.state(), request);
     BackfillOrder order = keys.addTo(job, order(caller, request, times.chosen()));
     checkParams(job, order, ticks.getFirst());
@@ -100,12 +99,17 @@ public record BackfillService(ReplicatedState replica, JobService jobs, RunHisto
         new ScheduleTimes(job.schedule())
             .calendarWarning(ticks.getFirst().timeMs(), ticks.getLast().timeMs())
             .orElse("");
-    var outlook = new BackfillOutlook(caller, replica, history).of(job, order, more);
+    var outlook =
+        new BackfillOutlook(caller, replica, history)
+            .of(job, order, more).toBuilder()
+                .addAllStatefulTasks(statefulTasks(job))
+                .setCalendarWarning(warning)
+                .setRetentionWarning(
+                    times.retentionWarning(System.currentTimeMillis() - retention.toMillis()))
+                .build();
     if (request.getDryRun()) {
-      return BackfillKeys.addTo(times.preview(job.name()), order)
+      return BackfillKeys.addTo(times.preview(), order)
           .mergeFrom(outlook)
-          .addAllStatefulTasks(statefulTasks(job))
-          .setCalendarWarning(warning)
           .addAllDownstream(more.stream().map(each -> preview(caller, each)).toList())
           .build();
     }
@@ -115,17 +119,23 @@ public record BackfillService(ReplicatedState replica, JobService jobs, RunHisto
           .backfills()
           .ofRequest(order.requestId())
           .map(earlier -> whole(caller, earlier))
-          .orElseGet(() -> dev.signalbox.api.v1.Backfill.newBuilder().setJob(job.name()).build());
+          .orElseGet(
+              () ->
+                  dev.signalbox.api.v1.Backfill.newBuilder()
+                      .setJob(job.name())
+                      .setRetentionWarning(outlook.getRetentionWarning())
+                      .build());
     }
     requireAllCanStart(order, more);
     // Upstream jobs start first. A failure midway is safe: downstream backfills wait for them.
     dev.signalbox.api.v1.Backfill.Builder begun = begin(caller, order, request).toBuilder();
     more.forEach(each -> begun.addDownstream(begin(caller, each, request)));
-    return begun
-        .mergeFrom(outlook)
-        .addAllStatefulTasks(statefulTasks(job))
-        .setCalendarWarning(warning)
-        .build();
+    return begun.mergeFrom(outlook).build();
+  }
+
+  private BackfillTimes times(RegisteredJob job, List<Tick> ticks, List<String> only) {
+    return new BackfillTimes(
+        job, ticks, only, history, replica.read(state -> FrozenFacts.of(state, () -> {})));
   }
 
   private void requireAllCanStart(BackfillOrder first, List<BackfillOrder> downstream) {
@@ -162,9 +172,7 @@ public record BackfillService(ReplicatedState replica, JobService jobs, RunHisto
   private dev.signalbox.api.v1.Backfill preview(Caller caller, BackfillOrder order) {
     RegisteredJob job = jobs.registered(caller, Role.RUNNER, order.job());
     List<Tick> ticks = order.ticks().stream().distinct().toList();
-    return BackfillKeys.addTo(
-            new BackfillTimes(job, ticks, List.of(), history).preview(job.name()), order)
-        .build();
+    return BackfillKeys.addTo(times(job, ticks, List.of()).preview(), order).build();
   }
 
   private static void checkParams(RegisteredJob job, BackfillOrder order, Tick any) {

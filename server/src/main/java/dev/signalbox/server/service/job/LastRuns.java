@@ -46,18 +46,31 @@ final class LastRuns {
   private final boolean hasWindow;
   private final Map<Interval, LastRun> byWindow = new HashMap<>();
   private final Map<Long, LastRun> byTime = new HashMap<>();
+  private long oldestMs = Long.MAX_VALUE;
 
   LastRuns(RunHistory history, String job, Window window, List<Tick> ticks) {
     hasWindow = window.model() != Window.Model.TICKS;
     long firstMs = ticks.stream().mapToLong(tick -> earliestMs(tick, window)).min().orElseThrow();
-    var created = new TimeRange(firstMs - EARLY_MS_MAX, Long.MAX_VALUE);
-    var name = new NameFilter(null, job, "");
-    var filter = new RunFilter(name, Set.of(), Set.of(), "", 0, "", created, TimeRange.ALL, false);
+    RunFilter filter = created(job, new TimeRange(firstMs - EARLY_MS_MAX, Long.MAX_VALUE));
     List<RunId> page = history.list(filter, Long.MAX_VALUE, ListQueries.PAGE_MAX);
     while (!page.isEmpty()) {
       page.forEach(id -> history.find(id).ifPresent(this::add));
       page = history.list(filter, page.getLast().value(), ListQueries.PAGE_MAX);
     }
+    RunFilter earlier = created(job, new TimeRange(Long.MIN_VALUE, firstMs - EARLY_MS_MAX));
+    if (!history.list(earlier, Long.MAX_VALUE, 1).isEmpty()) {
+      oldestMs = Long.MIN_VALUE;
+    }
+  }
+
+  private static RunFilter created(String job, TimeRange range) {
+    var name = new NameFilter(null, job, "");
+    return new RunFilter(name, Set.of(), Set.of(), "", 0, "", range, TimeRange.ALL, false);
+  }
+
+  /** Whether the time has no run, and is earlier than all that retention has left. */
+  boolean mayBeDeleted(Tick tick) {
+    return tick.timeMs() < oldestMs && of(tick).isEmpty();
   }
 
   /** The earliest time at which a previous schedule could have processed the same time range. */
@@ -80,6 +93,7 @@ final class LastRuns {
    * dependencies between jobs do.
    */
   private void add(Run run) {
+    oldestMs = Math.min(oldestMs, run.createdMs());
     Origin origin = run.submission().origin();
     if (origin.version() == 0 || origin.impliedWindow() || origin.scope() == Origin.Scope.PART) {
       return;

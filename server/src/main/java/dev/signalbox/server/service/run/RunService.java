@@ -7,13 +7,17 @@ import dev.signalbox.api.v1.ListResponse;
 import dev.signalbox.api.v1.SignalboxGrpc;
 import dev.signalbox.core.approval.Approvals;
 import dev.signalbox.core.auth.Role;
+import dev.signalbox.core.dataset.Hold;
+import dev.signalbox.core.dataset.Holds;
 import dev.signalbox.core.dataset.trigger.RunStarts;
 import dev.signalbox.core.note.RunNote;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.run.RunState;
+import dev.signalbox.server.raft.search.NameFilter;
 import dev.signalbox.server.raft.search.RunFilter;
+import dev.signalbox.server.raft.search.TimeRange;
 import dev.signalbox.server.rpc.ApiErrors;
 import dev.signalbox.server.rpc.Caller;
 import dev.signalbox.server.rpc.Handler;
@@ -29,6 +33,7 @@ import dev.signalbox.server.service.common.RunWarnings;
 import dev.signalbox.server.service.common.RunWork;
 import dev.signalbox.server.service.job.SubmissionRules;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -183,6 +188,26 @@ public record RunService(
       }
       response.addRuns(brief);
     }
+    if (request.getUnresolved() && matching.pageToken().isEmpty()) {
+      expiredFailure(filter).ifPresent(response::setRetentionWarning);
+    }
     return response.setNextPageToken(matching.pageToken()).build();
+  }
+
+  /** Retention deletes the oldest runs first, so only the oldest failure is looked up. */
+  private Optional<String> expiredFailure(RunFilter filter) {
+    NameFilter names = filter.names();
+    Holds holds = runs.replica().read(state -> state.datasets().frozen()).holds();
+    return (names.exact().isEmpty()
+            ? holds.oldestFailures()
+            : holds.failuresOf(names.exact()).limit(1))
+        .filter(hold -> names.matches(hold.job()) && filter.ended().contains(hold.failedMs()))
+        .filter(_ -> filter.created().equals(TimeRange.ALL))
+        .min(Comparator.comparingLong(Hold::run))
+        .filter(hold -> runs.history().find(new RunId(hold.run())).isEmpty())
+        .map(
+            hold ->
+                "retention has deleted older runs that are still unresolved, such as r%d; see: signalbox repair --dry-run %s"
+                    .formatted(hold.run(), hold.job()));
   }
 }

@@ -181,6 +181,22 @@ final class UiDatasetsTest {
   }
 
   @Test
+  void anUpdateWithoutAKeyNamesTheKeysThatDoNotStart() throws Exception {
+    ui.apply("each", "version: 2\non: {all: [visits]}\nkey: site\nscript: 'true'");
+    Page page = ui.open("datasets/visits");
+    for (int day = 1; day <= 2; day++) {
+      button(page, "Record an update…").click();
+      page.getByLabel("Window start").fill("2026-01-0" + day);
+      page.getByLabel("Window end").fill("2026-01-0" + (day + 1));
+      dialog(page).getByLabel("Key").fill(day == 1 ? "north" : "");
+      button(page, "Record").click();
+      expect(button(page, "Record")).hasCount(0);
+    }
+    expect(dialog(page)).containsText("each does not start for 1 key");
+    ui.assertSound(page);
+  }
+
+  @Test
   void aRecordedUpdateStartsARunThatShowsIt() throws Exception {
     ui.apply("sum", "on: {all: [orders]}\nproduces: [revenue]\nreads: [revenue]\nscript: 'true'");
     Page page = ui.open("datasets/orders");

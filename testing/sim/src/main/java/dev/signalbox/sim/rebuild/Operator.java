@@ -5,8 +5,10 @@ import dev.signalbox.core.dataset.DatasetRequest;
 import dev.signalbox.core.dataset.query.RepairPlan;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.registry.JobChange;
 import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.registry.RegistryCommand;
+import dev.signalbox.core.report.Announcement;
 import dev.signalbox.core.retry.PlannedRetry;
 import dev.signalbox.core.retry.RetryFamily;
 import dev.signalbox.core.retry.RetryPlanner;
@@ -59,7 +61,7 @@ record Operator(Machine machine, Platform platform, Random random) {
     Node node = pick(platform.nodes);
     RegisteredJob job = platform.job(node);
     int day = Math.max(0, platform.hour() / 24 - 1 - random.nextInt(5));
-    switch (random.nextInt(rewrites ? 18 : 6)) {
+    switch (random.nextInt(rewrites ? 20 : 6)) {
       case 0, 1, 2 -> retry(rewrites && random.nextInt(3) == 0, rewrites);
       case 3 -> pause(job);
       case 4 -> machine.checker().history().restore();
@@ -80,8 +82,37 @@ record Operator(Machine machine, Platform platform, Random random) {
             new ChangeDatasets(new DatasetRequest.Release(job.name(), null, random.nextBoolean())));
       }
       case 14 -> repair(List.of(job.name()), 0);
+      case 15 -> deleteDuringACorrection(node, day);
+      case 16 -> correctByHand(node, day);
       default -> resumeAll();
     }
+  }
+
+  private void deleteDuringACorrection(Node node, int day) {
+    RegisteredJob job = platform.job(node);
+    if (node.hasSchedule() || isBusy(job) || !state().recordingRules().tracksFormerInputs()) {
+      return;
+    }
+    note("delete", job.name());
+    machine.require(
+        new RegistryCommand.ChangeJobs(
+            List.of(new JobChange(job.name(), job.latest().number(), null)), "test"));
+    run(pick(platform.writersOf(node.inputs().getFirst())), day);
+    platform.drain();
+    platform.applyDeleted(node, job.name());
+  }
+
+  /** Loads a day of a source without its jobs, and reports that in one update without a key. */
+  private void correctByHand(Node node, int day) {
+    List<Node> writers = platform.writersOf(node.table());
+    if (node.kind() != Node.Kind.WINDOW
+        || writers.stream().anyMatch(each -> isBusy(platform.job(each)))) {
+      return;
+    }
+    note("update by hand", node.table() + " " + day);
+    platform.loadByHand(node.table(), day);
+    var content = new Announcement(node.table(), new DataWindow(tick(day)), Map.of());
+    machine.require(new ChangeDatasets(new DatasetRequest.Announce(content, "test", "")));
   }
 
   private boolean isBusy(RegisteredJob job) {

@@ -111,6 +111,29 @@ final class Platform {
     names.put(node.id(), name);
   }
 
+  void applyDeleted(Node node, String name) {
+    JobDefinition job = JobGenerator.parse(node.text(name, 1), machine.state().level());
+    machine.require(new RegistryCommand.ChangeJobs(List.of(new JobChange(name, 0, job)), "test"));
+  }
+
+  List<Node> writersOf(String table) {
+    return nodes.stream().filter(node -> node.table().equals(table)).toList();
+  }
+
+  void loadByHand(String table, int day) {
+    for (Tables.Cell cell : tables.cells(table, "", day).toList()) {
+      tables.revise(cell);
+      tables.write(cell, tables.source(cell));
+    }
+    overtakeReadersOf(table);
+  }
+
+  private void overtakeReadersOf(String table) {
+    machine.state().runs().values().stream()
+        .filter(other -> node(other).inputs().contains(table))
+        .forEach(other -> overtaken.add(other.id()));
+  }
+
   RegisteredJob job(Node node) {
     return machine.state().jobs().get(Objects.requireNonNull(names.get(node.id()))).orElseThrow();
   }
@@ -147,9 +170,7 @@ final class Platform {
   private void happened(RunEvent event) {
     Run run = machine.run(event.run());
     World world = machine.checker().scenario().world();
-    machine.state().runs().values().stream()
-        .filter(other -> node(other).inputs().contains(node(run).table()))
-        .forEach(other -> overtaken.add(other.id()));
+    overtakeReadersOf(node(run).table());
     switch (event) {
       case RunEvent.RunSubmitted _ -> {
         world.trace("submitted", run.id(), cell(run, 0), run.submission().cause());

@@ -1,0 +1,125 @@
+package dev.signalbox.core.dataset.query;
+
+import dev.signalbox.core.dataset.Completeness;
+import dev.signalbox.core.dataset.DatasetFacts;
+import dev.signalbox.core.dataset.DatasetUpdate;
+import dev.signalbox.core.dataset.DeferredKeys;
+import dev.signalbox.core.dataset.Inbox;
+import dev.signalbox.core.dataset.JobWindows;
+import dev.signalbox.core.dataset.TriggerWindows;
+import dev.signalbox.core.registry.DatasetEdge;
+import dev.signalbox.core.registry.RegisteredJob;
+import dev.signalbox.core.schedule.DataWindow;
+import dev.signalbox.core.text.Quoting;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * An update without a key counts for every key that the dataset has ever had, but starts only those
+ * that had its window. Only the user knows whether the others have data, so these texts ask.
+ */
+public record UnstartedKeys(DatasetFacts state) {
+  /** A warning for each visible job that now lacks runs. Ask after the update is recorded. */
+  public List<String> warnings(String dataset, DataWindow window, Predicate<String> visible) {
+    return state.lineage().jobsOf(dataset, DatasetEdge.Kind.ON).stream()
+        .filter(visible)
+        .flatMap(name -> state.jobs().get(name).stream())
+        .filter(UnstartedKeys::findsKeys)
+        .flatMap(job -> warning(job, dataset, window).stream())
+        .toList();
+  }
+
+  private static boolean findsKeys(RegisteredJob job) {
+    return !job.keys().isNone()
+        && job.keys().values().isEmpty()
+        && TriggerWindows.applyTo(job.schedule());
+  }
+
+  private Optional<String> warning(RegisteredJob job, String dataset, DataWindow window) {
+    List<String> listed = state.lineage().expectedKeys(job).values();
+    List<String> keys =
+        (listed.isEmpty() ? state.datasets().parts().keys(dataset) : listed.stream())
+            .filter(key -> !isStarted(job.name(), key, window))
+            .filter(key -> hasOtherInputs(job, dataset, key, window))
+            .toList();
+    return keys.stream()
+        .findFirst()
+        .map(
+            first ->
+                "the update counts for all keys, but %s does not start for %s that had no data in this window, such as %s; if there is data now, run: signalbox repair %1$s --from %s%s"
+                    .formatted(
+                        job.name(),
+                        keys.size() == 1 ? "1 key" : keys.size() + " keys",
+                        Quoting.quote(first),
+                        window.start(),
+                        ifNoData(job, window)));
+  }
+
+  private boolean isStarted(String job, String key, DataWindow window) {
+    Inbox inbox = state.datasets().inbox(job, key);
+    return state.datasets().isDeferred(DeferredKeys.Kind.TRIGGER::equals, job, key)
+        || inbox.overlapping(window).findAny().isPresent()
+        || inbox.runs().windows().overlaps(window)
+        || state.datasets().parts().runs(job, key).coverage().overlaps(window);
+  }
+
+  private boolean hasOtherInputs(RegisteredJob job, String dataset, String key, DataWindow window) {
+    return job.schedule()
+        .datasets()
+        .trigger()
+        .missing(name -> name.equals(dataset) || Completeness.has(state, name, key, window, 0))
+        .isEmpty();
+  }
+
+  /** A note for each listed update without a key that is the only reason for some of these runs. */
+  Stream<String> notes(RegisteredJob job, List<RepairPlan.Item> runs, JobWindows windows) {
+    return state.lineage().triggersOf(job.name()).stream()
+        .filter(name -> findsKeys(job) && state.datasets().parts().isKeyed(name))
+        .flatMap(name -> state.datasets().get(name).stream())
+        .flatMap(dataset -> dataset.updates().stream())
+        .filter(update -> update.key().isEmpty() && update.producer().run() == 0)
+        .flatMap(update -> note(job, update, runs, windows).stream());
+  }
+
+  private Optional<String> note(
+      RegisteredJob job, DatasetUpdate update, List<RepairPlan.Item> runs, JobWindows windows) {
+    DataWindow window = update.content().window();
+    if (window == null) {
+      return Optional.empty();
+    }
+    state.checkpoint();
+    return runs.stream()
+        .filter(run -> run.reason() == RepairPlan.Reason.MISSING)
+        .filter(run -> run.window() != null && window.overlaps(run.window()))
+        .filter(
+            run ->
+                windows
+                    .latest(update.dataset(), run.key(), window)
+                    .filter(part -> part.version() == update.number())
+                    .isPresent())
+        .findFirst()
+        .map(
+            run ->
+                "lacks runs for keys such as %s, because %s was updated without a key for %s%s"
+                    .formatted(
+                        Quoting.quote(run.key()), update.dataset(), window, ifNoData(job, window)));
+  }
+
+  /** The advised update also ends the window's failures, so it must come last. */
+  private String ifNoData(RegisteredJob job, DataWindow window) {
+    String commands =
+        state.lineage().outputsOf(job.name()).stream()
+            .map(
+                name ->
+                    "signalbox dataset update %s --window %s/%s"
+                        .formatted(name, window.start(), window.end()))
+            .collect(Collectors.joining(" && "));
+    return commands.isEmpty()
+        ? ""
+        : "; if such keys have no data, wait until the other keys have succeeded, and run: "
+            + commands;
+  }
+}
