@@ -50,6 +50,17 @@ public final class ReadPool {
     }
   }
 
+  /** A checkpoint for a read that must not queue for the pool. It only ends an abandoned read. */
+  public static Runnable checkpointOutside(Presence client) {
+    long beganNs = System.nanoTime();
+    return () -> {
+      if (System.nanoTime() - beganNs >= SLICE_NS) {
+        client.watch();
+      }
+      requirePresent(client);
+    };
+  }
+
   private static void requirePresent(Presence client) {
     if (client.left()) {
       throw new ServiceException(ErrorCode.SERVER_UNAVAILABLE, "the client has disconnected");

@@ -24,6 +24,7 @@ import dev.signalbox.server.raft.replica.Proposals;
 import dev.signalbox.server.rpc.ApiErrors;
 import dev.signalbox.server.rpc.Caller;
 import dev.signalbox.server.rpc.OperationTable;
+import dev.signalbox.server.rpc.ReadPool;
 import dev.signalbox.server.rpc.ServiceException;
 import dev.signalbox.server.security.auth.AuthStore;
 import dev.signalbox.server.service.Services;
@@ -45,22 +46,28 @@ public record ClusterFileService(Services services, AuthStore auth) {
   private record Planned(ClusterPlan plan, Command command) {}
 
   public void register(OperationTable table) {
-    table.blocking(ClusterFilesGrpc.getExportClusterFileMethod(), (_, _) -> export());
-    table.blocking(
+    table.pooled(
+        ClusterFilesGrpc.getExportClusterFileMethod(), (_, _, checkpoint) -> export(checkpoint));
+    // A plan calls the handlers of writes, which may wait.
+    table.nonBlocking(
         ClusterFilesGrpc.getPlanClusterFileMethod(),
-        (caller, request) -> plan(caller, request).plan());
+        (call, request) ->
+            call.offload(
+                () ->
+                    plan(call.caller(), request, ReadPool.checkpointOutside(call.client()))
+                        .plan()));
     table.blocking(ClusterFilesGrpc.getApplyClusterFileMethod(), this::apply);
   }
 
-  private ClusterFile export() {
+  private ClusterFile export(Runnable checkpoint) {
     return ClusterFile.newBuilder()
-        .setText(ClusterFileWriter.text(ClusterFileWriter.items(auth.replica())))
+        .setText(ClusterFileWriter.text(ClusterFileWriter.items(auth.replica(), checkpoint)))
         .build();
   }
 
   private ApplyClusterFileResponse apply(Caller caller, ApplyClusterFileRequest request) {
     for (int tries = 1; ; tries++) {
-      Planned planned = plan(caller, request);
+      Planned planned = plan(caller, request, () -> {});
       ClusterPlan plan = planned.plan();
       if (plan.getChangesCount() > 0
           && auth.proposals().propose(planned.command()).toCompletableFuture().join()
@@ -79,9 +86,9 @@ public record ClusterFileService(Services services, AuthStore auth) {
     }
   }
 
-  private Planned plan(Caller caller, ApplyClusterFileRequest request) {
+  private Planned plan(Caller caller, ApplyClusterFileRequest request, Runnable checkpoint) {
     long version = auth.replica().state().settings().version();
-    SortedMap<Item, Object> current = ClusterFileWriter.items(auth.replica());
+    SortedMap<Item, Object> current = ClusterFileWriter.items(auth.replica(), checkpoint);
     Changes changes = new Changes(services, auth, caller, request.getAuthor());
     String name = request.getFile().isEmpty() ? "file" : Bounds.message(request.getFile());
     var file = new ClusterFileReader(request.getText(), name, changes);

@@ -62,7 +62,7 @@ final class ClusterFileWriter {
    * The entries with their values. Queues of the configuration file, and variables that tasks have
    * set, are not among them.
    */
-  static SortedMap<Item, Object> items(ReplicatedState replica) {
+  static SortedMap<Item, Object> items(ReplicatedState replica, Runnable checkpoint) {
     Frozen state = replica.read(Frozen::of);
     SortedMap<Item, Object> items = new TreeMap<>();
     Stream.<Setting>concat(
@@ -81,6 +81,7 @@ final class ClusterFileWriter {
         .entries()
         .forEach(each -> items.put(new Item(Item.Kind.POOL, each.getKey()), each.getValue()));
     for (SharedValue value : state.values().all()) {
+      checkpoint.run();
       switch (value.kind()) {
         case SECRET -> items.put(new Item(Item.Kind.SECRET, value.name()), "");
         case DATA_SOURCE -> items.put(new Item(Item.Kind.CONNECTION, value.name()), value(value));

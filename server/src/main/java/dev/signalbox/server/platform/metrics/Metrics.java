@@ -28,13 +28,23 @@ public final class Metrics {
     sources.addLast(source);
   }
 
-  /** Collects all metrics. Scrapes run one at a time, so that they use one core at most. */
   public String text() {
+    return text(() -> {});
+  }
+
+  /**
+   * Collects all metrics. Scrapes run one at a time, so that they use one core at most. The
+   * checkpoint runs before each source, and may throw to end the scrape.
+   */
+  public String text(Runnable checkpoint) {
     scraping.lock();
     try {
       Scrape scrape = new Scrape(seriesMax);
       jvm.get().collect(scrape);
-      sources.forEach(source -> source.accept(scrape));
+      for (Consumer<Scrape> source : sources) {
+        checkpoint.run();
+        source.accept(scrape);
+      }
       scrape.addTotals();
       return scrape.text();
     } finally {

@@ -9,6 +9,7 @@ import dev.signalbox.server.platform.metrics.Metrics;
 import dev.signalbox.server.rpc.CallContext;
 import dev.signalbox.server.rpc.Caller;
 import dev.signalbox.server.rpc.Operation;
+import dev.signalbox.server.rpc.ReadPool;
 import dev.signalbox.server.service.admin.ClusterService;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -66,7 +67,7 @@ record ServerRoutes(
   }
 
   private void sendMetrics(Exchange exchange, CallContext call, Message request) {
-    String text = metrics.text();
+    String text = metrics.text(ReadPool.checkpointOutside(call.client()));
     answers.guard(exchange);
     String accepted = exchange.header("Accept-Encoding").orElse("");
     exchange.send(MetricsBody.encode(text, accepted, exchange::setHeader));

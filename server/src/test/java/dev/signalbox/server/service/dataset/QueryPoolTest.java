@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.signalbox.core.dataset.ChangeDatasets;
 import dev.signalbox.core.dataset.DatasetRequest;
 import dev.signalbox.core.report.Announcement;
+import dev.signalbox.server.platform.metrics.Metrics;
 import dev.signalbox.server.rpc.Caller;
 import dev.signalbox.server.rpc.Presence;
 import dev.signalbox.server.rpc.ReadPool;
@@ -45,6 +46,20 @@ class QueryPoolTest {
 
     assertThat(seen).isEqualTo(1);
     assertThat(replica.state().datasets().lastNumber("sales")).isEqualTo(2);
+  }
+
+  @Test
+  void aScrapeEndsWhenItsClientLeaves() {
+    var client = new Presence();
+    var metrics = new Metrics(1_000);
+    var collected = new AtomicLong();
+    metrics.addLast(_ -> client.leave());
+    metrics.addLast(_ -> collected.incrementAndGet());
+
+    assertThatThrownBy(() -> metrics.text(ReadPool.checkpointOutside(client)))
+        .hasMessageContaining("disconnected");
+    assertThat(collected).hasValue(0);
+    assertThat(metrics.text()).isNotEmpty();
   }
 
   @Test
