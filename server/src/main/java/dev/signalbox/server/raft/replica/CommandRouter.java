@@ -59,6 +59,10 @@ public final class CommandRouter implements Proposals {
 
   /** Fails instead of forwarding if this server is not the leader. */
   public List<CompletableFuture<Decision>> proposeHere(List<Command> commands, Origin origin) {
+    if (!applier.hasLed()) {
+      var early = new LogException(LogException.Kind.NOT_LEADER, "this server is not the leader");
+      return Collections.nCopies(commands.size(), CompletableFuture.failedFuture(early));
+    }
     return proposer.propose(commands, origin);
   }
 

@@ -62,6 +62,7 @@ public final class StateApplier implements Applier {
   private @Nullable Proposer proposer;
   private Group group = Group.ALONE;
   private volatile boolean leads;
+  private volatile boolean hasLed;
 
   /** Null while another member leads. */
   private volatile @Nullable Leader leader;
@@ -197,6 +198,7 @@ public final class StateApplier implements Applier {
     Leader begun = new Leader(state, to, ports.clock(), ports.settings(), this::lost);
     leader = begun;
     begun.begin(raisesLevelAtOnce());
+    hasLed = true;
     renewOwnLease(begun);
   }
 
@@ -357,7 +359,15 @@ public final class StateApplier implements Applier {
 
   /** Whether this server is the leader, and has applied the whole log. */
   public boolean leadingNow() {
-    return leader != null;
+    return hasLed && leader != null;
+  }
+
+  /**
+   * Whether this process has ever led. Until then its clock for log entries is the wall clock,
+   * which is ahead of the log's time if the cluster was ever down for long.
+   */
+  boolean hasLed() {
+    return hasLed;
   }
 
   public Ports ports() {

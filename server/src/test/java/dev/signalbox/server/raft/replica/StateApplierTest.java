@@ -1,7 +1,9 @@
 package dev.signalbox.server.raft.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.signalbox.core.machine.ClusterCommand;
 import dev.signalbox.core.machine.Effect;
 import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.core.run.AttemptKey;
@@ -59,6 +61,21 @@ public final class StateApplierTest {
     log.settle();
     replica.tick();
     log.settle();
+  }
+
+  /** The log accepts entries a moment before the applier learns that it leads. */
+  @Test
+  void noForwardedCommandIsStampedBeforeTheLeadersClockIsSet() {
+    replica.start();
+
+    var early =
+        replica.commands().proposeHere(List.of(new ClusterCommand.PassTime()), Log.Origin.INTERNAL);
+    log.settle();
+
+    assertThat(applier.state().timeMs()).isZero();
+    assertThatThrownBy(early.getFirst()::join)
+        .cause()
+        .hasFieldOrPropertyWithValue("kind", LogException.Kind.NOT_LEADER);
   }
 
   @Test
