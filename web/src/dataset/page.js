@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks';
 import { Button, confirmChange, DialogForm, openDialog } from '../components/dialog.js';
-import { Field } from '../components/fields.js';
+import { Checkbox, Field } from '../components/fields.js';
 import { Card, Empty, Facts, FullName, loaded, Notice, PageHeader } from '../components/layout.js';
 import { Time } from '../components/time.js';
 import { api } from '../core/api.js';
@@ -36,10 +36,11 @@ function UpdateForm({ name, datasetKey }) {
   const [start, setStart] = useState('');
   const [end, setEnd] = useState('');
   const [fields, setFields] = useState('');
+  const [empty, setEmpty] = useState(false);
   const [withId] = useState(requestIds);
   const [warnings, setWarnings] = useState(/** @type {string[]} */ ([]));
   async function submit() {
-    const request = { windowStart: start.trim(), windowEnd: end.trim(), key, fields: parseFields(fields) };
+    const request = { windowStart: start.trim(), windowEnd: end.trim(), key, empty, fields: parseFields(fields) };
     const found = (await sendWithRetries(api.updateDataset(name, withId(request)))).warnings ?? [];
     setWarnings(found);
     // The focused button disappears if there are warnings.
@@ -61,6 +62,7 @@ function UpdateForm({ name, datasetKey }) {
     </div>
     <${Field} label="Key" value=${key} onValue=${setKey} help="Such as a customer. Empty: all keys." />
     <${Field} label="Fields" rows="3" value=${fields} onValue=${setFields} help="One on each line, such as rows=1200." />
+    <${Checkbox} checked=${empty} onValue=${setEmpty}>Only declare what the window lacks as empty<//>
   <//>`;
 }
 

@@ -133,15 +133,17 @@ class AsyncClient(_operations.ClientBase):
         *,
         window: Window | None = None,
         key: str = "",
+        empty: bool = False,
         request_id: str | None = None,
     ) -> list[str]:
         """Records an update, and returns the jobs that have the dataset in their trigger.
 
         `window` is a date in UTC, or a start and an exclusive end. Times need a time zone.
         Without a `key`, the update is for all keys.
+        With `empty`, it only declares that the keys which the window lacks have no data.
         """
         name = _requests.full_name(self.namespace, name)
-        request = _datasets.update_request(name, fields, window, key)
+        request = _datasets.update_request(name, fields, window, key, empty)
         return await _steps.run_async(_datasets.update(self._link, request, request_id))
 
     async def release(

@@ -67,15 +67,17 @@ def release(link: Link, job: str, window: Window | None, force: bool) -> Steps[l
 
 
 def update_request(
-    name: str, fields: Mapping[str, object] | None, window: Window | None, key: str
+    name: str, fields: Mapping[str, object] | None, window: Window | None, key: str, empty: bool
 ) -> dict[str, object]:
     texts = _requests.texts("fields", fields)
-    return {"dataset": name, **_window_fields(window), "key": key, "fields": texts}
+    return {"dataset": name, **_window_fields(window), "key": key, "fields": texts, "empty": empty}
 
 
 def update(link: Link, request: Mapping[str, object], request_id: str | None) -> Steps[list[str]]:
     if request["key"]:
         yield from require_level(link, 6, "key")
+    if request["empty"]:
+        yield from require_level(link, 7, "empty")
     request = {**request, "request_id": request_id or new_request_id(link)}
     response = yield from link.call("DatasetService/Update", request)
     for warning in response.warnings:

@@ -77,6 +77,11 @@ public final class OldServer implements ClientInterceptor {
         if (!latest.isEmpty() && supportedLevel(next) < FeatureLevel.L6.number()) {
           throw unsupported(latest);
         }
+        if (request instanceof UpdateDatasetRequest update
+            && update.getEmpty()
+            && supportedLevel(next) < FeatureLevel.L7.number()) {
+          throw unsupported(List.of("--empty"));
+        }
         super.sendMessage(request);
       }
     };

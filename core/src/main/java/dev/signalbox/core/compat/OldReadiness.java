@@ -46,6 +46,11 @@ final class OldReadiness {
     }
 
     @Override
+    public boolean followsKeysWithinWindows() {
+      return false;
+    }
+
+    @Override
     public boolean startsFurtherKeys() {
       return false;
     }

@@ -131,6 +131,26 @@ public final class Completeness {
     return shares(state, dataset, key, window).filter(own -> lacks(state, dataset, own, window));
   }
 
+  /** The keys' {@link #missing} shares for which there is no run, failure or pending update. */
+  public static Stream<Share> abandoned(
+      DatasetFacts state, String dataset, String key, DataWindow window) {
+    DatasetRecords records = state.datasets();
+    return missing(state, dataset, "", window)
+        .filter(own -> !own.key().isEmpty() && (key.isEmpty() || key.equals(own.key())))
+        .filter(own -> records.holds().on(dataset, own.key(), window).findAny().isEmpty())
+        .filter(
+            own ->
+                !records.isDeferred(
+                    DeferredKeys.Kind.TRIGGER::equals, own.writer().name(), own.key()))
+        .filter(
+            own ->
+                records
+                    .inbox(own.writer().name(), own.key())
+                    .overlapping(window)
+                    .allMatch(
+                        entry -> entry.pending().count() == 0 && !entry.pending().isScheduled()));
+  }
+
   public static Stream<Share> shares(DatasetFacts state, String dataset, String key) {
     return shares(state, dataset, key, null);
   }
@@ -219,7 +239,8 @@ public final class Completeness {
     if (!key.isEmpty()) {
       boolean hasInput =
           keyedTriggers(state, share.writer())
-              .anyMatch(input -> !input.equals(dataset) && hasOrExpects(state, input, key, window));
+              .anyMatch(
+                  input -> !input.equals(dataset) && owes(state, dataset, share, input, window));
       if (hasInput || state.lineage().expectedKeys(share.writer()).values().isEmpty()) {
         return hasInput;
       }
@@ -243,16 +264,35 @@ public final class Completeness {
     return !ended || coverage.reaches(window);
   }
 
-  private static boolean hasOrExpects(
-      DatasetFacts state, String dataset, String key, DataWindow window) {
+  /** Whether the input has or expects data in the window that the share does not cover. */
+  private static boolean owes(
+      DatasetFacts state, String dataset, Share share, String input, DataWindow window) {
+    String key = share.key();
     return state
             .datasets()
             .parts()
-            .shares(dataset, key)
-            .anyMatch(parts -> parts.key().equals(key) && parts.coverage().overlaps(window))
-        || state.lineage().requiredWriters(dataset).stream()
+            .shares(input, key)
+            .filter(parts -> parts.key().equals(key) && parts.coverage().overlaps(window))
+            .anyMatch(parts -> !hasFollowed(state, dataset, share, parts.coverage(), window))
+        || state.lineage().requiredWriters(input).stream()
             .filter(writer -> !writer.keys().isNone() && writer.keys().accepts(key))
-            .anyMatch(writer -> lacks(state, dataset, share(state, dataset, writer, key), window));
+            .anyMatch(writer -> lacks(state, input, share(state, input, writer, key), window));
+  }
+
+  /** Whether a key that came or left within the window has written all times of its input. */
+  private static boolean hasFollowed(
+      DatasetFacts state, String dataset, Share share, Coverage input, DataWindow window) {
+    return state.recordingRules().followsKeysWithinWindows()
+        && input
+            .near(window.range(1))
+            .map(series -> series.first().through(series.last()))
+            .filter(window::overlaps)
+            .allMatch(
+                time ->
+                    !time.includes(window)
+                        && time.within(window)
+                            .filter(owed -> covers(state, dataset, share, owed))
+                            .isPresent());
   }
 
   /**

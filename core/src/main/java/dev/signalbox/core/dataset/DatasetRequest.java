@@ -22,6 +22,13 @@ public sealed interface DatasetRequest {
     }
   }
 
+  /**
+   * Declares that the {@link Completeness#abandoned} keys of a window have no data.
+   *
+   * @param key empty for all of them
+   */
+  record DeclareEmpty(String dataset, String key, DataWindow window) implements DatasetRequest {}
+
   /** Forgets a dataset's updates and windows. Jobs keep their pending updates. */
   record Delete(String dataset) implements DatasetRequest {}
 
@@ -77,6 +84,9 @@ public sealed interface DatasetRequest {
                   .varint(c.run())
                   .string(c.job())
                   .string(c.key()));
+      case DeclareEmpty c ->
+          DataWindow.write(
+              c.window(), out.uses(Feature.EMPTY_KEYS).u8(8).string(c.dataset()).string(c.key()));
       case Delete c -> out.u8(2).string(c.dataset());
       case Discard c -> out.u8(3).string(c.job());
       case Release c -> {
@@ -111,6 +121,7 @@ public sealed interface DatasetRequest {
       case 6 -> new Announce(Announcement.read(in), in.string(), in.string(), in.string());
       case 7 ->
           new Dismiss(in.varint(), in.string(), in.string(), DataWindow.read(in).orElse(null));
+      case 8 -> new DeclareEmpty(in.string(), in.string(), DataWindow.readPresent(in));
       default -> throw new ByteReader.MalformedException("a dataset request of kind " + kind);
     };
   }

@@ -21,7 +21,8 @@ public record DeferredKeys(
     /** Records an update from outside in the dataset's keys. */
     WRITE,
     /**
-     * Completes the window as empty. {@code detail} is the run of the loop that lacked the keys.
+     * Completes the window as empty. {@code detail} is the run of the loop that lacked the keys, or
+     * 0 for a user.
      */
     COMPLETE,
     /**

@@ -35,6 +35,14 @@ public final class JobChanges {
         refit(step, job, datasets.inboxesOf(former));
       }
     }
+    if (job != null
+        && before.get(former).isEmpty()
+        && step.state().jobs().get(former).isEmpty()
+        && datasets.formerInputs(former).isPresent()) {
+      // The job returns under a new name.
+      renamed(step, before, former, name);
+      removeRuns(step, former);
+    }
     JobDatasets earlier =
         before.get(name).map(old -> old.schedule().datasets()).orElse(JobDatasets.NONE);
     if (job != null && (facts || (!earlier.trigger().isNone() && !keys.trigger().isNone()))) {
@@ -71,7 +79,7 @@ public final class JobChanges {
     Datasets datasets = state.datasets();
     if (job == null) {
       return state.recordingRules().tracksFormerInputs()
-          && datasets.writtenBy(name).findAny().isPresent();
+          && (datasets.writtenBy(name).findAny().isPresent() || !state.runsOf(name).isEmpty());
     }
     String param = job.keys().param();
     return old != null
@@ -166,7 +174,8 @@ public final class JobChanges {
             old -> DatasetsChanged.store(step, new FormerInputs(to, old.keyParam(), old.inputs())));
     // A job with live runs cannot be renamed, except for those under its former names.
     Stream<Hold> live =
-        before.get(from).orElseThrow().metadata().formerNames().stream()
+        before.get(from).stream()
+            .flatMap(job -> job.metadata().formerNames().stream())
             .flatMap(name -> step.state().runsOf(name).stream())
             .flatMap(run -> datasets.holds().ofRun(run.id().value()).stream());
     Stream.concat(live.filter(hold -> hold.job().equals(from)), datasets.holds().failuresOf(from))

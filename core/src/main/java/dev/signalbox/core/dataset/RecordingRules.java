@@ -31,6 +31,11 @@ public class RecordingRules {
     return true;
   }
 
+  /** Whether a key that no job lists owes only the part of a window for which it has input. */
+  public boolean followsKeysWithinWindows() {
+    return true;
+  }
+
   public Optional<DataWindow> windowOf(Map<String, String> params) {
     return DataWindow.ofRun(params);
   }

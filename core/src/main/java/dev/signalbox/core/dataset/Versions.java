@@ -227,12 +227,17 @@ public final class Versions {
   public static void ran(Step<? extends DatasetView> step, Run run, boolean succeeded) {
     DatasetView state = step.state();
     Origin origin = run.submission().origin();
-    RegisteredJob job = state.jobs().get(SameWork.job(state, run)).orElse(null);
-    if (job == null || origin.version() == 0 || !isTracked(state, job)) {
+    String name = SameWork.job(state, run);
+    RegisteredJob job = state.jobs().get(name).orElse(null);
+    // A run can outlive its job, which may be applied again.
+    if (origin.version() == 0
+        || !(job == null
+            ? state.datasets().formerInputs(name).isPresent()
+            : isTracked(state, job))) {
       return;
     }
     DataWindow window = state.windowOf(run.submission()).orElse(null);
-    Parts old = state.datasets().parts().runs(job.name(), RunMetadata.of(run).inputs().key());
+    Parts old = state.datasets().parts().runs(name, RunMetadata.of(run).inputs().key());
     boolean complete = succeeded && origin.scope() != Origin.Scope.PART;
     Optional<Part> before = old.at(window);
     List<String> changed = changed(state, run.submission());
@@ -241,13 +246,13 @@ public final class Versions {
     }
     boolean outdated =
         (!complete && before.filter(Part::outdated).isPresent()) || !changed.isEmpty();
-    boolean replaces = complete && state.lineage().kindOfJob(job.name()) == DatasetKind.SNAPSHOT;
+    boolean replaces = complete && state.lineage().kindOfJob(name) == DatasetKind.SNAPSHOT;
     Parts next =
         old.with(
                 replaces ? old.log().withoutOutdated() : old.log(),
                 window == null ? old.whole() : null)
             .with(new Part(window, 0, run.id().value(), outdated), 0, state.recordingRules());
-    if (window != null && followsItself(job) && next.coverage().hasLater(window)) {
+    if (window != null && job != null && followsItself(job) && next.coverage().hasLater(window)) {
       PartLog log = next.log();
       Optional<DataWindow> following =
           log.all().map(PartLog::windowOf).filter(window::endsBefore).findFirst();

@@ -168,7 +168,8 @@ public enum Feature {
    */
   JOB_ORIGINS(FeatureLevel.L7, "\"rules: 0.6\""),
   /** At earlier levels, approvals and timers need a worker that has their labels, and slots. */
-  PASSIVE_WAITS(FeatureLevel.L7, "approvals and timers on any server");
+  PASSIVE_WAITS(FeatureLevel.L7, "approvals and timers on any server"),
+  EMPTY_KEYS(FeatureLevel.L7, "declaring the keys of a window empty");
 
   private final FeatureLevel since;
   private final String description;

@@ -83,7 +83,7 @@ final class Leftovers {
     if (state.readinessRules().boundsGrowth()
         && (!named.isEmpty()
             || state.taskStates().hasJob(job)
-            || datasets.parts().runs(job).findAny().isPresent()
+            || datasets.formerInputs(job).isPresent()
             || datasets.writtenBy(job).findAny().isPresent()
             || datasets.holds().failuresOf(job).findAny().isPresent())) {
       DatasetsChanged.store(step, new UnregisteredJob(job, state.timeMs(), named));

@@ -91,6 +91,31 @@ class FormerInputsTest {
   }
 
   @Test
+  void aCorrectionDuringARunThatOutlivesTheJob() {
+    driver.register(BILL.formatted(SALES));
+    update(20, "");
+    delete();
+    update(20, "");
+    assertThat(new DatasetDriver(driver).drain()).hasSize(1);
+
+    driver.register(BILL.formatted(SALES));
+
+    assertThat(repaired("bill")).containsExactly("20");
+  }
+
+  @Test
+  void aDeletedJobThatReturnsUnderANewName() {
+    run(SALES, "");
+    delete();
+    update(20, "");
+
+    driver.register(BILL.replace("bill,", "new,").formatted(SALES + ", renamed-from: bill"));
+
+    assertThat(repaired("new")).containsExactly("20");
+    assertThat(driver.state.datasets().formerInputs("bill")).isEmpty();
+  }
+
+  @Test
   void anInputThatReturnsWithARename() {
     run(SALES, "");
     driver.register(BILL.formatted("on: {all: other}"));

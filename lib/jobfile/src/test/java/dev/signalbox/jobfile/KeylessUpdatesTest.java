@@ -4,19 +4,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
 import dev.signalbox.core.dataset.ChangeDatasets;
+import dev.signalbox.core.dataset.Completeness;
 import dev.signalbox.core.dataset.DatasetRequest;
+import dev.signalbox.core.dataset.query.PartStates;
 import dev.signalbox.core.dataset.query.RepairPlan;
 import dev.signalbox.core.dataset.query.UnstartedKeys;
 import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.registry.RegistryCommand;
 import dev.signalbox.core.schedule.BackfillOrder;
 import dev.signalbox.core.schedule.DataWindow;
 import dev.signalbox.core.schedule.ScheduleCommand;
 import dev.signalbox.jobfile.schedule.ScheduleTimes;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which keys an update without a key starts. Feature level 6 must keep leaving some out. */
 class KeylessUpdatesTest {
@@ -38,31 +44,119 @@ class KeylessUpdatesTest {
     return data.drain().stream().map(run -> run.split(" ", -1)[1]).toList();
   }
 
+  /**
+   * Each job has a day or a week of the key "departed" only because of the update without a key.
+   */
   @ParameterizedTest
-  @EnumSource(names = {"L6", "L7"})
-  void theOtherKeysAreNotStartedAndTheWarningsAdviceWorks(FeatureLevel level) {
-    DatasetDriver data = start(level);
-    driver.register("{version: 2, name: total, script: x, on: {all: bills}}");
-    update("sales", 20, "departed");
-    update("sales", 21, "acme");
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "on: {all: sales}                | 2026-02-16 | 2026-02-17",
+        "on: {all: [sales, rates]}       | 2026-02-16 | 2026-02-17",
+        "on: {all: sales}, window: 1w    | 2026-02-16 | 2026-02-23",
+      })
+  void theAdviceForKeysWithoutDataEndsTheWaitAndRepeatsNothing(String on, String from, String to) {
+    DatasetDriver data = new DatasetDriver(driver);
+    driver.register(
+        "{version: 2, name: bill, script: x, key: customer, produces: bills, " + on + "}");
+    driver.register(
+        "{version: 2, name: mail, script: x, on: {all: bills}, key: customer, produces: sent}");
+    driver.register("{version: 2, name: total, script: x, on: {all: sent}}");
+    for (String input : List.of("sales", "rates")) {
+      var old = DatasetDriver.content(input, "2026-02-09", "2026-02-16");
+      driver.apply(new ChangeDatasets(new DatasetRequest.Announce(old, "test", "", "departed")));
+    }
+    for (int day = 16; day < 23; day++) {
+      update("sales", day, "acme");
+      update("rates", day, "acme");
+    }
     data.drain();
 
-    update("sales", 21, "");
+    update("sales", 16, "");
 
-    assertThat(data.drain()).singleElement(STRING).startsWith("bill acme 2026-02-21");
+    assertThat(jobs(data)).containsExactly("bill", "mail");
     String advice =
-        "run: signalbox dataset update bills --window 2026-02-21T00:00:00Z/2026-02-22T00:00:00Z";
-    assertThat(warnings(21))
+        "run: signalbox dataset update bills --window %sT00:00:00Z/%sT00:00:00Z --empty"
+            .formatted(from, to);
+    assertThat(warnings(16))
         .singleElement(STRING)
-        .contains("does not start for 1 key that had no data in this window, such as \"departed\"")
+        .contains(
+            "does not start for 1 key that it has not run in this window, such as \"departed\"")
         .endsWith(advice);
-    assertThat(plan().runs().get("bill")).map(RepairPlan.Item::key).containsExactly("departed");
-    assertThat(plan().notes().get("bill")).singleElement(STRING).endsWith(advice);
 
-    update("bills", 21, "");
+    DataWindow window = DataWindow.parse(from, to).orElseThrow();
+    driver.apply(new ChangeDatasets(new DatasetRequest.DeclareEmpty("bills", "", window)));
 
-    assertThat(data.drain()).singleElement(STRING).startsWith("total 2026-02-21");
-    assertThat(plan().runs()).isEmpty();
+    assertThat(jobs(data)).containsExactly("total");
+    assertThat(new PartStates(driver.state).of("sent", "", window))
+        .isEqualTo(PartStates.Status.COMPLETE);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 300})
+  void onlyKeysThatNothingWorksOnAreDeclaredEmpty(int departed) {
+    DatasetDriver data = start(FeatureLevel.L7);
+    driver.restores = departed == 1;
+    driver.register("{version: 2, name: total, script: x, on: {all: bills}}");
+    for (int key = 0; key < departed; key++) {
+      update("sales", 20, "c" + key);
+      data.drain();
+    }
+    update("sales", 21, "acme");
+    data.drain();
+    update("sales", 21, "");
+    IntStream.range(0, 4).forEach(_ -> driver.pass(0));
+    data.drain();
+    assertThat(data.reasons("total")).singleElement(STRING).endsWith("--empty");
+    assertThat(plan().notes().get("bill")).singleElement(STRING).endsWith("--empty");
+    update("sales", 21, "failed");
+    driver.exit(data.oldest(), 1);
+    driver.apply(new RegistryCommand.PauseJob("bill", true));
+    update("sales", 21, "pending");
+
+    var window = new DataWindow(DatasetDriver.day(21));
+    driver.apply(new ChangeDatasets(new DatasetRequest.DeclareEmpty("bills", "", window)));
+    driver.pass(0);
+    driver.pass(0);
+
+    assertThat(Completeness.missing(driver.state, "bills", "", window))
+        .map(Completeness.Share::key)
+        .containsExactly("failed", "pending");
+    assertThat(data.live()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"L6", "L7"})
+  void aWeeklyTotalNeedsOnlyTheDaysThatEachKeyHas(FeatureLevel level) {
+    DatasetDriver data = start(level);
+    driver.register("{version: 2, name: total, script: x, on: {all: bills}, window: 1w}");
+    for (int day = 16; day < 23; day++) {
+      update("sales", day, day < 19 ? "left" : "joined");
+      assertThat(jobs(data))
+          .isEqualTo(
+              day < 22 || level == FeatureLevel.L6 ? List.of("bill") : List.of("bill", "total"));
+    }
+  }
+
+  @Test
+  void aWeeklyTotalWaitsForADayThatAKeyHasNotWritten() {
+    DatasetDriver data = start(FeatureLevel.L7);
+    driver.register("{version: 2, name: total, script: x, on: {all: bills}, window: 1w}");
+    update("sales", 16, "left");
+    data.drain();
+    driver.apply(new RegistryCommand.PauseJob("bill", true));
+    update("sales", 17, "left");
+    driver.apply(new ChangeDatasets(new DatasetRequest.Discard("bill")));
+    driver.apply(new RegistryCommand.PauseJob("bill", false));
+    for (int day = 16; day < 23; day++) {
+      update("sales", day, "acme");
+    }
+
+    assertThat(jobs(data)).containsOnly("bill");
+  }
+
+  private static List<String> jobs(DatasetDriver data) {
+    return data.drain().stream().map(run -> run.split(" ", -1)[0]).toList();
   }
 
   @Test

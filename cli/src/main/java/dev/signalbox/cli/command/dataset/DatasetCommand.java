@@ -124,6 +124,13 @@ public final class DatasetCommand extends CommandGroup {
     response
         .getWarningsList()
         .forEach(text -> context.terminal().printErr("warning: " + text + "\n"));
+    if (request.getEmpty()) {
+      String text = "%s: %d of its keys declared empty";
+      target
+          .printer(context)
+          .line(response, text.formatted(request.getDataset(), response.getEmptyKeys()));
+      return;
+    }
     String jobs =
         response.getJobsCount() == 0 ? "no job" : DatasetText.names(response.getJobsList());
     // With a generated request id, a duplicate can only be this command's own retry.
@@ -153,6 +160,12 @@ public final class DatasetCommand extends CommandGroup {
     private String key = "";
 
     @Option(
+        names = "--empty",
+        description =
+            "Record no update, but declare that the keys which the window lacks have no data. Starts only jobs that wait for them.")
+    private boolean empty;
+
+    @Option(
         names = {"-f", "--field"},
         paramLabel = "NAME=VALUE",
         description = "A field of the update. May be repeated.")
@@ -169,6 +182,7 @@ public final class DatasetCommand extends CommandGroup {
       var request =
           UpdateDatasetRequest.newBuilder()
               .setKey(key)
+              .setEmpty(empty)
               .setRequestId(requestId.isEmpty() ? "cli-" + UUID.randomUUID() : requestId);
       String text = window;
       if (text != null) {

@@ -7,8 +7,10 @@ import dev.signalbox.core.dataset.DeferredKeys;
 import dev.signalbox.core.dataset.Inbox;
 import dev.signalbox.core.dataset.JobWindows;
 import dev.signalbox.core.dataset.TriggerWindows;
+import dev.signalbox.core.dataset.trigger.Gaps;
 import dev.signalbox.core.registry.DatasetEdge;
 import dev.signalbox.core.registry.RegisteredJob;
+import dev.signalbox.core.registry.Rollup;
 import dev.signalbox.core.schedule.DataWindow;
 import dev.signalbox.core.text.Quoting;
 import java.util.List;
@@ -22,12 +24,15 @@ import java.util.stream.Stream;
  * that had its window. Only the user knows whether the others have data, so these texts ask.
  */
 public record UnstartedKeys(DatasetFacts state) {
+  /** The waits for any further windows advise their own commands. */
+  private static final int COMMANDS_MAX = 4;
+
   /** A warning for each visible job that now lacks runs. Ask after the update is recorded. */
   public List<String> warnings(String dataset, DataWindow window, Predicate<String> visible) {
     return state.lineage().jobsOf(dataset, DatasetEdge.Kind.ON).stream()
         .filter(visible)
         .flatMap(name -> state.jobs().get(name).stream())
-        .filter(UnstartedKeys::findsKeys)
+        .filter(job -> findsKeys(job) && hasOtherInputs(job, dataset, window))
         .flatMap(job -> warning(job, dataset, window).stream())
         .toList();
   }
@@ -43,13 +48,12 @@ public record UnstartedKeys(DatasetFacts state) {
     List<String> keys =
         (listed.isEmpty() ? state.datasets().parts().keys(dataset) : listed.stream())
             .filter(key -> !isStarted(job.name(), key, window))
-            .filter(key -> hasOtherInputs(job, dataset, key, window))
             .toList();
     return keys.stream()
         .findFirst()
         .map(
             first ->
-                "the update counts for all keys, but %s does not start for %s that had no data in this window, such as %s; if there is data now, run: signalbox repair %1$s --from %s%s"
+                "the update counts for all keys, but %s does not start for %s that it has not run in this window, such as %s; if they have data, run: signalbox repair %1$s --from %s%s"
                     .formatted(
                         job.name(),
                         keys.size() == 1 ? "1 key" : keys.size() + " keys",
@@ -66,11 +70,12 @@ public record UnstartedKeys(DatasetFacts state) {
         || state.datasets().parts().runs(job, key).coverage().overlaps(window);
   }
 
-  private boolean hasOtherInputs(RegisteredJob job, String dataset, String key, DataWindow window) {
+  /** Otherwise their updates may still bring the keys. */
+  private boolean hasOtherInputs(RegisteredJob job, String dataset, DataWindow window) {
     return job.schedule()
         .datasets()
         .trigger()
-        .missing(name -> name.equals(dataset) || Completeness.has(state, name, key, window, 0))
+        .missing(name -> name.equals(dataset) || Completeness.has(state, name, "", window, 0))
         .isEmpty();
   }
 
@@ -108,18 +113,17 @@ public record UnstartedKeys(DatasetFacts state) {
                         Quoting.quote(run.key()), update.dataset(), window, ifNoData(job, window)));
   }
 
-  /** The advised update also ends the window's failures, so it must come last. */
+  /** A job with its own {@code window} lacks the longer windows that this one is part of. */
   private String ifNoData(RegisteredJob job, DataWindow window) {
+    Rollup rollup = job.schedule().datasets().rollup();
     String commands =
-        state.lineage().outputsOf(job.name()).stream()
-            .map(
-                name ->
-                    "signalbox dataset update %s --window %s/%s"
-                        .formatted(name, window.start(), window.end()))
+        (rollup == null ? Stream.of(window) : window.split(rollup))
+            .flatMap(
+                own ->
+                    state.lineage().outputsOf(job.name()).stream()
+                        .map(name -> Gaps.declareEmpty(name, own)))
+            .limit(COMMANDS_MAX)
             .collect(Collectors.joining(" && "));
-    return commands.isEmpty()
-        ? ""
-        : "; if such keys have no data, wait until the other keys have succeeded, and run: "
-            + commands;
+    return commands.isEmpty() ? "" : "; if such keys have no data, run: " + commands;
   }
 }

@@ -73,6 +73,7 @@ public final class DatasetDecisions {
       case DatasetRequest.Announce announce -> {
         return announce(step, announce);
       }
+      case DatasetRequest.DeclareEmpty empty -> EmptyWindows.declare(step, empty);
       case DatasetRequest.Delete(String name) -> JobChanges.deleteDataset(step, name);
       case DatasetRequest.Discard(String job) -> {
         datasets.inboxesOf(job).forEach(inbox -> discard(step, inbox));

@@ -1,17 +1,25 @@
 package dev.signalbox.core.dataset.trigger;
 
 import dev.signalbox.core.dataset.Completeness;
+import dev.signalbox.core.dataset.DatasetRequest;
+import dev.signalbox.core.dataset.DeferredKeys;
 import dev.signalbox.core.dataset.Lineage;
 import dev.signalbox.core.dataset.OffTimes;
 import dev.signalbox.core.dataset.Part;
 import dev.signalbox.core.dataset.PartIndex;
 import dev.signalbox.core.dataset.Parts;
+import dev.signalbox.core.dataset.Pending;
 import dev.signalbox.core.dataset.Versions;
 import dev.signalbox.core.dataset.WindowCompleted;
 import dev.signalbox.core.job.DatasetKind;
 import dev.signalbox.core.machine.Step;
 import dev.signalbox.core.registry.DatasetEdge;
 import dev.signalbox.core.schedule.DataWindow;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /** Completes windows for which there was nothing to write. That is not an update. */
 final class EmptyWindows {
@@ -32,6 +40,20 @@ final class EmptyWindows {
     for (String dataset : state.lineage().outputsOf(job)) {
       complete(step, Parts.empty(dataset, key, job), window, 0);
     }
+  }
+
+  static void declare(Step<? extends TriggerView> step, DatasetRequest.DeclareEmpty request) {
+    Map<String, List<String>> keys = new TreeMap<>();
+    Completeness.abandoned(step.state(), request.dataset(), request.key(), request.window())
+        .sorted(Comparator.comparing(Completeness.Share::key))
+        .forEach(
+            own ->
+                keys.computeIfAbsent(own.writer().name(), _ -> new ArrayList<>()).add(own.key()));
+    Pending empty = Pending.empty(request.dataset(), request.window());
+    keys.forEach(
+        (job, own) ->
+            KeyBatches.apply(
+                step, new DeferredKeys(DeferredKeys.Kind.COMPLETE, job, empty, 0, own)));
   }
 
   /** {@code share} names the dataset, the key and the job. */

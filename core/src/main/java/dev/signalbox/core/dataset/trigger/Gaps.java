@@ -6,6 +6,7 @@ import dev.signalbox.core.dataset.DatasetFacts;
 import dev.signalbox.core.dataset.DeferredKeys;
 import dev.signalbox.core.dataset.OffTimes;
 import dev.signalbox.core.dataset.TriggerWindows;
+import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.registry.DatasetCondition;
 import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.schedule.DataWindow;
@@ -40,9 +41,35 @@ public record Gaps(DatasetFacts state, String key, DataWindow window) {
       this(outlook, subject, command, false);
     }
 
+    /** Adds the advice for a key that may have no data. */
+    Gap orEmpty(String dataset, DataWindow window) {
+      return outlook == Outlook.EXPECTED
+          ? this
+          : new Gap(
+              outlook,
+              subject,
+              command + "; if the missing keys have no data, run: " + declareEmpty(dataset, window),
+              isBeforeHistory);
+    }
+
     static Gap ofPaused(String job) {
       return new Gap(Outlook.NEVER, job, "signalbox job resume " + job);
     }
+  }
+
+  static Gap ofShare(
+      TriggerView state, String dataset, Completeness.Share share, DataWindow window) {
+    Gap gap = new Gaps(state, share.key(), window).of(dataset, share.writer(), share.coverage(), 0);
+    boolean mayBeEmpty =
+        state.level().has(Feature.EMPTY_KEYS)
+            && !share.key().isEmpty()
+            && state.lineage().expectedKeys(share.writer()).values().isEmpty();
+    return mayBeEmpty ? gap.orEmpty(dataset, window) : gap;
+  }
+
+  public static String declareEmpty(String dataset, DataWindow window) {
+    return "signalbox dataset update %s --window %s/%s --empty"
+        .formatted(dataset, window.start(), window.end());
   }
 
   public Gap of(String dataset) {

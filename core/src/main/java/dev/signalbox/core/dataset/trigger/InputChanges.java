@@ -29,7 +29,7 @@ public final class InputChanges {
     List<FormerInputs.Input> lost = new ArrayList<>();
     boolean tracked =
         state.recordingRules().tracksFormerInputs()
-            && datasets.parts().runs(name).findAny().isPresent();
+            && (datasets.parts().runs(name).findAny().isPresent() || !state.runsOf(name).isEmpty());
     if (tracked) {
       List<String> inputs = state.lineage().inputsOf(name);
       for (FormerInputs.Input input :

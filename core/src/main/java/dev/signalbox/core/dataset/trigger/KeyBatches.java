@@ -4,6 +4,7 @@ import dev.signalbox.core.dataset.DatasetUpdate;
 import dev.signalbox.core.dataset.DatasetsChanged;
 import dev.signalbox.core.dataset.DeferredKeys;
 import dev.signalbox.core.dataset.DeferredKeys.Kind;
+import dev.signalbox.core.dataset.Parts;
 import dev.signalbox.core.dataset.Pending;
 import dev.signalbox.core.dataset.Versions;
 import dev.signalbox.core.machine.Step;
@@ -65,20 +66,7 @@ public final class KeyBatches {
     String job = change.job();
     switch (change.kind()) {
       case WRITE -> keys.forEach(key -> Versions.recordFor(step, update.updates().getFirst(), key));
-      case COMPLETE ->
-          keys.forEach(
-              key ->
-                  step.state()
-                      .datasets()
-                      .parts()
-                      .share(update.dataset(), key, job)
-                      .ifPresent(
-                          share ->
-                              EmptyWindows.complete(
-                                  step,
-                                  share,
-                                  Objects.requireNonNull(update.window()),
-                                  change.detail())));
+      case COMPLETE -> keys.forEach(key -> complete(step, change, key));
       case OUTDATE -> {
         if (change.detail() == 0) {
           Versions.outdate(step, job, update.dataset(), keys, update.window());
@@ -88,6 +76,16 @@ public final class KeyBatches {
         }
       }
       case TRIGGER, RECHECK, IGNORE, TRIGGER_EMPTY -> Deliveries.deliverTo(step, change, keys);
+    }
+  }
+
+  /** A loop's key has a share, unless that has been forgotten since. */
+  private static void complete(Step<? extends TriggerView> step, DeferredKeys change, String key) {
+    Parts share = Parts.empty(change.update().dataset(), key, change.job());
+    if (change.detail() == 0
+        || step.state().datasets().parts().share(share.dataset(), key, share.job()).isPresent()) {
+      EmptyWindows.complete(
+          step, share, Objects.requireNonNull(change.update().window()), change.detail());
     }
   }
 

@@ -241,12 +241,7 @@ public final class Readiness {
         .findFirst()
         .map(
             share ->
-                gap(
-                    dataset,
-                    share.key(),
-                    window,
-                    new Gaps(state, share.key(), window)
-                        .of(dataset, share.writer(), share.coverage(), 0)));
+                gap(dataset, share.key(), window, Gaps.ofShare(state, dataset, share, window)));
   }
 
   /** Adjacent missing windows have the same id, so that they alert once. */

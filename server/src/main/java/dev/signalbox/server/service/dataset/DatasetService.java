@@ -14,9 +14,9 @@ import dev.signalbox.api.v1.UpdateDatasetRequest;
 import dev.signalbox.api.v1.UpdateDatasetResponse;
 import dev.signalbox.core.auth.Role;
 import dev.signalbox.core.dataset.ChangeDatasets;
+import dev.signalbox.core.dataset.Completeness;
 import dev.signalbox.core.dataset.DatasetRequest;
 import dev.signalbox.core.dataset.Freshness;
-import dev.signalbox.core.dataset.FrozenFacts;
 import dev.signalbox.core.dataset.Inbox;
 import dev.signalbox.core.dataset.query.TriggerReasons;
 import dev.signalbox.core.dataset.query.UnstartedKeys;
@@ -133,6 +133,9 @@ public record DatasetService(RunFinder runs, Proposals proposals, QueryPool quer
     } catch (IllegalArgumentException e) {
       throw new ServiceException(ErrorCode.DATASET_INVALID, String.valueOf(e.getMessage()));
     }
+    if (request.getEmpty()) {
+      return declareEmpty(caller, content, request.getKey());
+    }
     Decision decision =
         change(
             new DatasetRequest.Announce(
@@ -150,13 +153,25 @@ public record DatasetService(RunFinder runs, Proposals proposals, QueryPool quer
         .build();
   }
 
+  private UpdateDatasetResponse declareEmpty(Caller caller, Announcement content, String key) {
+    DataWindow window = content.window();
+    if (window == null || !content.fields().isEmpty()) {
+      throw new ServiceException(ErrorCode.DATASET_INVALID, "empty needs a window, and no fields");
+    }
+    DatasetMessages messages = DatasetMessages.of(caller, runs.replica());
+    String name = existing(messages, Role.RUNNER, content.dataset());
+    long keys = Completeness.abandoned(messages.facts(), name, key, window).count();
+    var _ = change(new DatasetRequest.DeclareEmpty(name, key, window));
+    return UpdateDatasetResponse.newBuilder().setEmptyKeys((int) keys).build();
+  }
+
   private List<String> unstartedKeys(Caller caller, Announcement update) {
     DataWindow window = update.window();
     if (window == null || !runs.replica().state().datasets().parts().isKeyed(update.dataset())) {
       return List.of();
     }
     OwnWrites.await(runs.replica());
-    return new UnstartedKeys(runs.replica().read(state -> FrozenFacts.of(state, () -> {})))
+    return new UnstartedKeys(DatasetMessages.of(caller, runs.replica()).facts())
         .warnings(update.dataset(), window, job -> Roles.sees(caller, job));
   }
 

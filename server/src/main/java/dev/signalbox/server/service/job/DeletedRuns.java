@@ -3,12 +3,17 @@ package dev.signalbox.server.service.job;
 import dev.signalbox.core.dataset.DatasetFacts;
 import dev.signalbox.core.dataset.Part;
 import dev.signalbox.core.dataset.Parts;
+import dev.signalbox.core.job.CheckedTasks;
+import dev.signalbox.core.job.DatasetUse;
+import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.schedule.DataWindow;
 import dev.signalbox.core.schedule.Tick;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** What a job's datasets tell of its runs that retention has deleted. */
 final class DeletedRuns {
@@ -21,6 +26,7 @@ final class DeletedRuns {
     this.job = job;
     this.shares =
         facts.lineage().declaredOutputsOf(job.name()).stream()
+            .filter(_ -> endsWithWrites(job.spec()))
             .map(
                 name ->
                     facts
@@ -29,6 +35,15 @@ final class DeletedRuns {
                         .share(name, "", job.name())
                         .orElse(Parts.empty(name, "", job.name())))
             .toList();
+  }
+
+  /** Otherwise a run can fail after it has written all its datasets. */
+  private static boolean endsWithWrites(JobSpec job) {
+    Set<String> needed =
+        job.tasks().stream().flatMap(task -> task.needs().stream()).collect(Collectors.toSet());
+    return job.tasks().stream()
+        .filter(task -> !needed.contains(task.name()) && !CheckedTasks.isChecker(task))
+        .noneMatch(task -> DatasetUse.of(task).produces().isEmpty());
   }
 
   /** Empty if the time has had no run, or nothing is {@linkplain #knows known} of it. */

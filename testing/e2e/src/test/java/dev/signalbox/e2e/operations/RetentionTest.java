@@ -143,25 +143,30 @@ class RetentionTest {
   @Test
   void filtersKnowOrWarnOfRunsThatHaveExpired() throws Exception {
     String job =
-        "{version: 2, schedule: '0 0 1 1 *', %s command: [test, '${params.window_date}', '!=', '2021-01-01']}";
-    Path load = Files.writeString(temp.resolve("load.yaml"), job.formatted("produces: orders,"));
-    Path plain = Files.writeString(temp.resolve("plain.yaml"), job.formatted(""));
+        "{version: 2, schedule: '0 0 1 1 *', tasks: {a: {produces: %s, command: [test, '${params.window_date}', '!=', '2021-01-01']}%s}}";
+    Path load = Files.writeString(temp.resolve("load.yaml"), job.formatted("orders", ""));
+    Path mail =
+        Files.writeString(
+            temp.resolve("mail.yaml"),
+            job.formatted("news", ", b: {needs: a, command: ['false']}"));
     try (TestServer server = TestServer.embedded(temp.resolve("data"), "--retention", "1s")) {
       ClusterClient cli = ClusterClient.of(server);
-      cli.succeeds("job", "apply", load.toString(), plain.toString());
+      cli.succeeds("job", "apply", load.toString(), mail.toString());
       cli.succeeds("backfill", "load", "--from", "2021-01-01", "--to", "2022-01-01", "--go-on");
       Await.until("b1 has ended", () -> cli.succeeds("backfill", "list").contains("FAILED"));
+      cli.fails("run", "mail", "-p", "tick=2021-01-01T00:00:00Z");
       Await.until("all runs have expired", () -> cli.succeeds("list").equals("no runs\n"));
 
       assertThat(cli.run("list", "--unresolved").err())
           .contains("such as r2; see: signalbox repair --dry-run load");
-      assertThat(cli.run("list", "--unresolved", "--name", "plain").err()).isEmpty();
+      assertThat(cli.run("list", "--unresolved", "--name", "mail").err()).isEmpty();
       assertThat(dryRun(cli, "load", "failed").out()).contains("deleted FAILED", "1 run of load");
       Launcher.Result missing = dryRun(cli, "load", "missing");
       assertThat(missing.out()).contains("2 runs of load").doesNotContain("2020-01-01");
       assertThat(missing.err()).isEmpty();
-      assertThat(dryRun(cli, "plain", "missing").err())
-          .contains("retention may have deleted the runs of 3 of these times");
+      Launcher.Result unknown = dryRun(cli, "mail", "missing");
+      assertThat(unknown.out()).contains("3 runs of mail");
+      assertThat(unknown.err()).contains("retention may have deleted the runs of 3 of these times");
     }
   }
 
