@@ -46,7 +46,7 @@ final class OldReadiness {
     }
 
     @Override
-    public boolean followsKeysWithinWindows() {
+    public boolean marksPresumedParts() {
       return false;
     }
 

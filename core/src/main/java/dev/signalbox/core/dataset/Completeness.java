@@ -131,12 +131,16 @@ public final class Completeness {
     return shares(state, dataset, key, window).filter(own -> lacks(state, dataset, own, window));
   }
 
-  /** The keys' {@link #missing} shares for which there is no run, failure or pending update. */
+  /**
+   * The keys' {@link #missing} shares for which there is no run, failure or pending update. Unless
+   * {@code key} names it, a key whose input has data that it has not processed is left out too.
+   */
   public static Stream<Share> abandoned(
       DatasetFacts state, String dataset, String key, DataWindow window) {
     DatasetRecords records = state.datasets();
     return missing(state, dataset, "", window)
         .filter(own -> !own.key().isEmpty() && (key.isEmpty() || key.equals(own.key())))
+        .filter(own -> !key.isEmpty() || !hasUnprocessedInput(state, dataset, own, window))
         .filter(own -> records.holds().on(dataset, own.key(), window).findAny().isEmpty())
         .filter(
             own ->
@@ -149,6 +153,16 @@ public final class Completeness {
                     .overlapping(window)
                     .allMatch(
                         entry -> entry.pending().count() == 0 && !entry.pending().isScheduled()));
+  }
+
+  private static boolean hasUnprocessedInput(
+      DatasetFacts state, String dataset, Share share, DataWindow window) {
+    return keySources(state, share.writer()).stream()
+        .flatMap(input -> state.datasets().parts().shares(input, share.key()))
+        .filter(input -> !input.key().isEmpty())
+        .flatMap(input -> input.log().overlapping(window))
+        .anyMatch(
+            part -> part.hasOwnData() && !covers(state, dataset, share, PartLog.windowOf(part)));
   }
 
   public static Stream<Share> shares(DatasetFacts state, String dataset, String key) {
@@ -239,8 +253,7 @@ public final class Completeness {
     if (!key.isEmpty()) {
       boolean hasInput =
           keyedTriggers(state, share.writer())
-              .anyMatch(
-                  input -> !input.equals(dataset) && owes(state, dataset, share, input, window));
+              .anyMatch(input -> !input.equals(dataset) && hasOrExpects(state, input, key, window));
       if (hasInput || state.lineage().expectedKeys(share.writer()).values().isEmpty()) {
         return hasInput;
       }
@@ -264,35 +277,16 @@ public final class Completeness {
     return !ended || coverage.reaches(window);
   }
 
-  /** Whether the input has or expects data in the window that the share does not cover. */
-  private static boolean owes(
-      DatasetFacts state, String dataset, Share share, String input, DataWindow window) {
-    String key = share.key();
+  private static boolean hasOrExpects(
+      DatasetFacts state, String dataset, String key, DataWindow window) {
     return state
             .datasets()
             .parts()
-            .shares(input, key)
-            .filter(parts -> parts.key().equals(key) && parts.coverage().overlaps(window))
-            .anyMatch(parts -> !hasFollowed(state, dataset, share, parts.coverage(), window))
-        || state.lineage().requiredWriters(input).stream()
+            .shares(dataset, key)
+            .anyMatch(parts -> parts.key().equals(key) && parts.coverage().overlaps(window))
+        || state.lineage().requiredWriters(dataset).stream()
             .filter(writer -> !writer.keys().isNone() && writer.keys().accepts(key))
-            .anyMatch(writer -> lacks(state, input, share(state, input, writer, key), window));
-  }
-
-  /** Whether a key that came or left within the window has written all times of its input. */
-  private static boolean hasFollowed(
-      DatasetFacts state, String dataset, Share share, Coverage input, DataWindow window) {
-    return state.recordingRules().followsKeysWithinWindows()
-        && input
-            .near(window.range(1))
-            .map(series -> series.first().through(series.last()))
-            .filter(window::overlaps)
-            .allMatch(
-                time ->
-                    !time.includes(window)
-                        && time.within(window)
-                            .filter(owed -> covers(state, dataset, share, owed))
-                            .isPresent());
+            .anyMatch(writer -> lacks(state, dataset, share(state, dataset, writer, key), window));
   }
 
   /**

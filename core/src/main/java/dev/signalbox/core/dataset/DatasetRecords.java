@@ -3,6 +3,7 @@ package dev.signalbox.core.dataset;
 import dev.signalbox.core.collect.ByName;
 import dev.signalbox.core.registry.DatasetGraph;
 import dev.signalbox.core.registry.JobRegistry;
+import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.schedule.DataWindow;
 import dev.signalbox.core.schedule.Tick;
@@ -105,6 +106,14 @@ public class DatasetRecords {
       }
     }
     return false;
+  }
+
+  /** Whether an update without a key has yet to reach this key in the job's trigger. */
+  public boolean isInputDeferred(RegisteredJob job, String key) {
+    return !deferred.isEmpty()
+        && !job.keys().isNone()
+        && job.schedule().datasets().trigger().datasets().stream()
+            .anyMatch(input -> isDeferred(DeferredKeys.Kind.WRITE::equals, input, key));
   }
 
   public Optional<FormerInputs> formerInputs(String job) {

@@ -31,8 +31,8 @@ public class RecordingRules {
     return true;
   }
 
-  /** Whether a key that no job lists owes only the part of a window for which it has input. */
-  public boolean followsKeysWithinWindows() {
+  /** Whether parts record that they are {@linkplain Part#isPresumed presumed}. */
+  public boolean marksPresumedParts() {
     return true;
   }
 

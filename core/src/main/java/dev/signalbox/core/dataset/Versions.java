@@ -91,7 +91,14 @@ public final class Versions {
   }
 
   private static void record(Step<? extends DatasetView> step, DatasetUpdate update, Parts parts) {
-    var part = new Part(update.content().window(), update.number(), update.producer().run(), false);
+    DataWindow window = update.content().window();
+    boolean presumed =
+        step.state().recordingRules().marksPresumedParts()
+            && window != null
+            && update.key().isEmpty()
+            && !parts.key().isEmpty()
+            && parts.log().overlapping(window).noneMatch(Part::hasOwnData);
+    var part = new Part(window, update.number(), update.producer().run(), presumed);
     store(step, parts.with(part, update.timeMs(), step.state().recordingRules()));
   }
 

@@ -85,7 +85,7 @@ class KeylessUpdatesTest {
         .endsWith(advice);
 
     DataWindow window = DataWindow.parse(from, to).orElseThrow();
-    driver.apply(new ChangeDatasets(new DatasetRequest.DeclareEmpty("bills", "", window)));
+    declareEmpty(from, to);
 
     assertThat(jobs(data)).containsExactly("total");
     assertThat(new PartStates(driver.state).of("sent", "", window))
@@ -105,6 +105,7 @@ class KeylessUpdatesTest {
     update("sales", 21, "acme");
     data.drain();
     update("sales", 21, "");
+    assertThat(jobs(data)).containsExactly("bill");
     IntStream.range(0, 4).forEach(_ -> driver.pass(0));
     data.drain();
     assertThat(data.reasons("total")).singleElement(STRING).endsWith("--empty");
@@ -125,34 +126,44 @@ class KeylessUpdatesTest {
     assertThat(data.live()).isEmpty();
   }
 
-  @ParameterizedTest
-  @EnumSource(names = {"L6", "L7"})
-  void aWeeklyTotalNeedsOnlyTheDaysThatEachKeyHas(FeatureLevel level) {
-    DatasetDriver data = start(level);
+  @Test
+  void aWeeklyTotalWaitsForAKeyThatHasLeftUntilItIsDeclaredEmpty() {
+    DatasetDriver data = start(FeatureLevel.L7);
     driver.register("{version: 2, name: total, script: x, on: {all: bills}, window: 1w}");
+    driver.register("{version: 2, name: daily, script: x, on: {all: bills}, produces: days}");
     for (int day = 16; day < 23; day++) {
       update("sales", day, day < 19 ? "left" : "joined");
-      assertThat(jobs(data))
-          .isEqualTo(
-              day < 22 || level == FeatureLevel.L6 ? List.of("bill") : List.of("bill", "total"));
+      assertThat(jobs(data)).containsExactly("bill", "daily");
     }
+    assertThat(data.reasons("total")).singleElement(STRING).endsWith("--empty");
+
+    declareEmpty("2026-02-16", "2026-02-23");
+
+    assertThat(jobs(data)).containsExactly("total");
+    update("sales", 20, "joined");
+    assertThat(jobs(data)).containsExactlyInAnyOrder("bill", "daily", "total");
+    assertThat(plan().runs()).isEmpty();
   }
 
   @Test
-  void aWeeklyTotalWaitsForADayThatAKeyHasNotWritten() {
+  void aKeyWithUnprocessedDataIsNotDeclaredEmpty() {
     DatasetDriver data = start(FeatureLevel.L7);
-    driver.register("{version: 2, name: total, script: x, on: {all: bills}, window: 1w}");
-    update("sales", 16, "left");
+    update("sales", 20, "departed");
+    update("sales", 20, "discarded");
     data.drain();
     driver.apply(new RegistryCommand.PauseJob("bill", true));
-    update("sales", 17, "left");
+    update("sales", 21, "discarded");
+    update("sales", 21, "");
     driver.apply(new ChangeDatasets(new DatasetRequest.Discard("bill")));
-    driver.apply(new RegistryCommand.PauseJob("bill", false));
-    for (int day = 16; day < 23; day++) {
-      update("sales", day, "acme");
-    }
 
-    assertThat(jobs(data)).containsOnly("bill");
+    declareEmpty("2026-02-21", "2026-02-22");
+
+    assertThat(plan().runs().get("bill")).map(RepairPlan.Item::key).containsExactly("discarded");
+  }
+
+  private void declareEmpty(String from, String to) {
+    DataWindow window = DataWindow.parse(from, to).orElseThrow();
+    driver.apply(new ChangeDatasets(new DatasetRequest.DeclareEmpty("bills", "", window)));
   }
 
   private static List<String> jobs(DatasetDriver data) {

@@ -125,10 +125,8 @@ public final class DatasetCommand extends CommandGroup {
         .getWarningsList()
         .forEach(text -> context.terminal().printErr("warning: " + text + "\n"));
     if (request.getEmpty()) {
-      String text = "%s: %d of its keys declared empty";
-      target
-          .printer(context)
-          .line(response, text.formatted(request.getDataset(), response.getEmptyKeys()));
+      String text = request.getDataset() + ": " + response.getEmptyKeys() + " of its keys";
+      target.printer(context).line(response, text + " declared empty");
       return;
     }
     String jobs =

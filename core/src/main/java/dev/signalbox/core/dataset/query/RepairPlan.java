@@ -184,7 +184,7 @@ public final class RepairPlan {
     if (!open.isEmpty()) {
       runs.put(job.name(), open.subList(0, Math.min(open.size(), BackfillOrder.TICKS_MAX)));
       noteRepetitions(job, open);
-      new UnstartedKeys(state).notes(job, open, states).forEach(text -> note(job, text));
+      new UnstartedKeys(state).note(job, open).ifPresent(text -> note(job, text));
       if (job.paused()) {
         note(job, "is paused; run: signalbox job resume " + job.name());
       }

@@ -2,10 +2,9 @@ package dev.signalbox.core.dataset.query;
 
 import dev.signalbox.core.dataset.Completeness;
 import dev.signalbox.core.dataset.DatasetFacts;
-import dev.signalbox.core.dataset.DatasetUpdate;
 import dev.signalbox.core.dataset.DeferredKeys;
 import dev.signalbox.core.dataset.Inbox;
-import dev.signalbox.core.dataset.JobWindows;
+import dev.signalbox.core.dataset.Part;
 import dev.signalbox.core.dataset.TriggerWindows;
 import dev.signalbox.core.dataset.trigger.Gaps;
 import dev.signalbox.core.registry.DatasetEdge;
@@ -79,38 +78,27 @@ public record UnstartedKeys(DatasetFacts state) {
         .isEmpty();
   }
 
-  /** A note for each listed update without a key that is the only reason for some of these runs. */
-  Stream<String> notes(RegisteredJob job, List<RepairPlan.Item> runs, JobWindows windows) {
-    return state.lineage().triggersOf(job.name()).stream()
-        .filter(name -> findsKeys(job) && state.datasets().parts().isKeyed(name))
-        .flatMap(name -> state.datasets().get(name).stream())
-        .flatMap(dataset -> dataset.updates().stream())
-        .filter(update -> update.key().isEmpty() && update.producer().run() == 0)
-        .flatMap(update -> note(job, update, runs, windows).stream());
+  /** A note on the first of these runs that only an update without a key calls for. */
+  Optional<String> note(RegisteredJob job, List<RepairPlan.Item> runs) {
+    for (RepairPlan.Item run : findsKeys(job) ? runs : List.<RepairPlan.Item>of()) {
+      state.checkpoint();
+      DataWindow window = run.window();
+      if (window != null
+          && run.reason() == RepairPlan.Reason.MISSING
+          && isPresumed(job, run.key(), window)) {
+        return Optional.of(
+            "lacks runs for keys such as %s, because its input was updated without a key for %s%s"
+                .formatted(Quoting.quote(run.key()), window, ifNoData(job, window)));
+      }
+    }
+    return Optional.empty();
   }
 
-  private Optional<String> note(
-      RegisteredJob job, DatasetUpdate update, List<RepairPlan.Item> runs, JobWindows windows) {
-    DataWindow window = update.content().window();
-    if (window == null) {
-      return Optional.empty();
-    }
-    state.checkpoint();
-    return runs.stream()
-        .filter(run -> run.reason() == RepairPlan.Reason.MISSING)
-        .filter(run -> run.window() != null && window.overlaps(run.window()))
-        .filter(
-            run ->
-                windows
-                    .latest(update.dataset(), run.key(), window)
-                    .filter(part -> part.version() == update.number())
-                    .isPresent())
-        .findFirst()
-        .map(
-            run ->
-                "lacks runs for keys such as %s, because %s was updated without a key for %s%s"
-                    .formatted(
-                        Quoting.quote(run.key()), update.dataset(), window, ifNoData(job, window)));
+  private boolean isPresumed(RegisteredJob job, String key, DataWindow window) {
+    return state.lineage().triggersOf(job.name()).stream()
+        .flatMap(input -> state.datasets().parts().shares(input, key))
+        .flatMap(share -> share.log().overlapping(window))
+        .anyMatch(Part::isPresumed);
   }
 
   /** A job with its own {@code window} lacks the longer windows that this one is part of. */

@@ -76,6 +76,9 @@ public record Blocker(
   /** Like {@link #advise}, but also says what to do if retention has deleted the failed run. */
   public String explain(String consumer, TriggerView state, Predicate<String> visible) {
     return advise(consumer, state.lineage(), visible)
+        + ((gap.outlook() == Gaps.Outlook.UNKNOWN && visible.test(gap.subject()))
+            ? gap.ifEmpty()
+            : "")
         + ((kind == Kind.FAILED && visible.test(job) && state.readinessRules().advisesOnExpiry())
             ? "; if that run has expired, run: signalbox repair " + job
             : "");
@@ -83,7 +86,7 @@ public record Blocker(
 
   String command(String consumer, Predicate<String> visible) {
     return visible.test(gap.subject())
-        ? gap.command()
+        ? gap.command() + gap.ifEmpty()
         : "signalbox job release --force " + consumer;
   }
 

@@ -7,6 +7,7 @@ import dev.signalbox.core.dataset.Lineage;
 import dev.signalbox.core.dataset.OffTimes;
 import dev.signalbox.core.dataset.Part;
 import dev.signalbox.core.dataset.PartIndex;
+import dev.signalbox.core.dataset.PartLog;
 import dev.signalbox.core.dataset.Parts;
 import dev.signalbox.core.dataset.Pending;
 import dev.signalbox.core.dataset.Versions;
@@ -23,6 +24,9 @@ import java.util.TreeMap;
 
 /** Completes windows for which there was nothing to write. That is not an update. */
 final class EmptyWindows {
+  /** A request that spans more windows is recorded as one. */
+  private static final int DECLARED_MAX = 100;
+
   private EmptyWindows() {}
 
   /** Completes all of the job's datasets, and counts the window as run. */
@@ -49,11 +53,32 @@ final class EmptyWindows {
         .forEach(
             own ->
                 keys.computeIfAbsent(own.writer().name(), _ -> new ArrayList<>()).add(own.key()));
-    Pending empty = Pending.empty(request.dataset(), request.window());
-    keys.forEach(
-        (job, own) ->
-            KeyBatches.apply(
-                step, new DeferredKeys(DeferredKeys.Kind.COMPLETE, job, empty, 0, own)));
+    for (DataWindow window : windowsOf(step.state(), request)) {
+      Pending empty = Pending.empty(request.dataset(), window);
+      keys.forEach(
+          (job, own) ->
+              KeyBatches.apply(
+                  step, new DeferredKeys(DeferredKeys.Kind.COMPLETE, job, empty, 0, own)));
+    }
+  }
+
+  /** The dataset's own windows if they make up the requested one, because consumers follow them. */
+  private static List<DataWindow> windowsOf(
+      TriggerView state, DatasetRequest.DeclareEmpty request) {
+    Parts whole = Versions.whole(state, request.dataset());
+    List<DataWindow> own =
+        whole
+            .log()
+            .overlapping(request.window())
+            .map(PartLog::windowOf)
+            .filter(request.window()::includes)
+            .limit(DECLARED_MAX + 1)
+            .toList();
+    return (own.isEmpty()
+            || own.size() > DECLARED_MAX
+            || !whole.coverage().covers(request.window()))
+        ? List.of(request.window())
+        : own;
   }
 
   /** {@code share} names the dataset, the key and the job. */

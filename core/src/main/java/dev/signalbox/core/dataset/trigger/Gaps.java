@@ -32,24 +32,15 @@ public record Gaps(DatasetFacts state, String key, DataWindow window) {
    *
    * @param subject the job or dataset that the command names
    * @param isBeforeHistory whether only a repair with an earlier start fills the gap
+   * @param ifEmpty a clause to append, with the command for keys that have no data; or empty
    */
-  public record Gap(Outlook outlook, String subject, String command, boolean isBeforeHistory) {
+  public record Gap(
+      Outlook outlook, String subject, String command, boolean isBeforeHistory, String ifEmpty) {
     static final Gap NONE = new Gap(Outlook.EXPECTED, "", "");
     static final Comparator<Gap> ORDER = Comparator.comparing(Gap::outlook);
 
     Gap(Outlook outlook, String subject, String command) {
-      this(outlook, subject, command, false);
-    }
-
-    /** Adds the advice for a key that may have no data. */
-    Gap orEmpty(String dataset, DataWindow window) {
-      return outlook == Outlook.EXPECTED
-          ? this
-          : new Gap(
-              outlook,
-              subject,
-              command + "; if the missing keys have no data, run: " + declareEmpty(dataset, window),
-              isBeforeHistory);
+      this(outlook, subject, command, false, "");
     }
 
     static Gap ofPaused(String job) {
@@ -64,7 +55,19 @@ public record Gaps(DatasetFacts state, String key, DataWindow window) {
         state.level().has(Feature.EMPTY_KEYS)
             && !share.key().isEmpty()
             && state.lineage().expectedKeys(share.writer()).values().isEmpty();
-    return mayBeEmpty ? gap.orEmpty(dataset, window) : gap;
+    if (!mayBeEmpty || gap.outlook() == Outlook.EXPECTED) {
+      return gap;
+    }
+    // Empty windows pass downstream, so the first dataset that lacks them is the one to name.
+    boolean upstream =
+        gap.outlook() == Outlook.NEVER && state.datasets().get(gap.subject()).isPresent();
+    String command = declareEmpty(upstream ? gap.subject() : dataset, window);
+    return new Gap(
+        gap.outlook(),
+        gap.subject(),
+        gap.command(),
+        gap.isBeforeHistory(),
+        "; if the missing keys have no data, run: " + command);
   }
 
   public static String declareEmpty(String dataset, DataWindow window) {
@@ -128,7 +131,7 @@ public record Gaps(DatasetFacts state, String key, DataWindow window) {
     boolean earlier =
         coverage.first().filter(first -> first.tick().fromMs() <= window.tick().fromMs()).isEmpty();
     String command = "signalbox repair " + dataset + (earlier ? " --from " + window.start() : "");
-    return new Gap(Outlook.NEVER, dataset, command, earlier);
+    return new Gap(Outlook.NEVER, dataset, command, earlier, "");
   }
 
   private boolean isScheduled(String dataset, RegisteredJob job, Coverage coverage) {

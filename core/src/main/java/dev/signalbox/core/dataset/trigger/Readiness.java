@@ -398,6 +398,7 @@ public final class Readiness {
             ? Stream.of(datasets.inbox(producer.name()))
             : datasets.waitingInboxes(producer.name(), source.key());
     if (datasets.isDeferred(DeferredKeys.Kind.TRIGGER::equals, producer.name(), source.key())
+        || datasets.isInputDeferred(producer, source.key())
         || inboxes.anyMatch(inbox -> isPending(producer, inbox, source, input))) {
       return true;
     }

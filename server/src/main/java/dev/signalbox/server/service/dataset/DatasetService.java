@@ -26,6 +26,7 @@ import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.registry.DatasetEdge;
+import dev.signalbox.core.registry.DatasetGraph;
 import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.registry.RunKeys;
 import dev.signalbox.core.report.Announcement;
@@ -44,6 +45,7 @@ import dev.signalbox.server.service.common.RunFinder;
 import dev.signalbox.server.service.common.TaskValues;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 
 /** Reads and updates datasets, and explains the triggers of jobs. */
 public record DatasetService(RunFinder runs, Proposals proposals, QueryPool queries) {
@@ -160,6 +162,11 @@ public record DatasetService(RunFinder runs, Proposals proposals, QueryPool quer
     }
     DatasetMessages messages = DatasetMessages.of(caller, runs.replica());
     String name = existing(messages, Role.RUNNER, content.dataset());
+    Set<String> upstream = messages.lineage().originsOf(List.of(name), "");
+    if (messages.datasets().deferred().stream()
+        .anyMatch(change -> upstream.contains(DatasetGraph.DATASET + change.update().dataset()))) {
+      throw ApiErrors.runAgain("a large update has yet to reach all keys");
+    }
     long keys = Completeness.abandoned(messages.facts(), name, key, window).count();
     var _ = change(new DatasetRequest.DeclareEmpty(name, key, window));
     return UpdateDatasetResponse.newBuilder().setEmptyKeys((int) keys).build();
