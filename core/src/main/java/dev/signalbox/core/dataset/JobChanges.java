@@ -34,14 +34,8 @@ public final class JobChanges {
               && !before.get(former).orElseThrow().schedule().datasets().trigger().isNone())) {
         refit(step, job, datasets.inboxesOf(former));
       }
-    }
-    if (job != null
-        && before.get(former).isEmpty()
-        && step.state().jobs().get(former).isEmpty()
-        && datasets.formerInputs(former).isPresent()) {
-      // The job returns under a new name.
-      renamed(step, before, former, name);
-      removeRuns(step, former);
+    } else if (job != null && before.get(former).isEmpty()) {
+      returned(step, before, former, name);
     }
     JobDatasets earlier =
         before.get(name).map(old -> old.schedule().datasets()).orElse(JobDatasets.NONE);
@@ -71,6 +65,16 @@ public final class JobChanges {
         .filter(_ -> !schedule.equals(before.get(former).orElseThrow().schedule()))
         .ifPresent(old -> old.rescheduled(step, schedule));
     FreshnessAlerts.configure(step, name, earlier.freshness(), keys.freshness());
+  }
+
+  /** A new job takes over from the deleted one that it is renamed from. */
+  private static void returned(
+      Step<? extends DatasetView> step, JobRegistry before, String from, String to) {
+    if (step.state().jobs().get(from).isEmpty()
+        && step.state().datasets().formerInputs(from).isPresent()) {
+      renamed(step, before, from, to);
+      removeRuns(step, from);
+    }
   }
 
   /** A deleted job's runs say whether its datasets are outdated, so they stay with those. */

@@ -31,7 +31,7 @@ public class RecordingRules {
     return true;
   }
 
-  /** Whether parts record that they are {@linkplain Part#isPresumed presumed}. */
+  /** Whether parts can be {@linkplain Part#isPresumed presumed}, and keys declared empty. */
   public boolean marksPresumedParts() {
     return true;
   }

@@ -90,24 +90,7 @@ final class CommandStep implements Step<State> {
     wakeups.before(event);
     state.evolve(event);
     if (event instanceof RegistryEvent.JobsChanged(List<RegisteredJob> jobs, List<String> gone)) {
-      jobs.forEach(job -> JobChanges.changed(this, job.name(), before));
-      gone.forEach(job -> JobChanges.changed(this, job, before));
-      jobs.forEach(job -> InputChanges.changed(this, job.name(), before));
-      gone.forEach(job -> InputChanges.changed(this, job, before));
-      gone.forEach(this::discardWorkingCopies);
-      jobs.forEach(job -> new Leftovers(this).registered(job.name()));
-      gone.forEach(job -> new Leftovers(this).deleted(job, before));
-      jobs.forEach(
-          job ->
-              before
-                  .get(job.name())
-                  .ifPresent(old -> UnmetRequests.correct(this, job, old.spec())));
-      jobs.forEach(
-          job ->
-              TaskStateDecisions.renameTasks(
-                  this,
-                  job.name(),
-                  () -> before.renamesTo(job.spec(), job.metadata().renamedFrom())));
+      jobsChanged(jobs, gone, before);
     } else if (event instanceof RegistryEvent.JobRenamed(String from, String to)) {
       TaskStateDecisions.renameJob(this, from, to);
     } else if (event instanceof ScheduleEvent.BackfillChanged changed) {
@@ -198,6 +181,25 @@ final class CommandStep implements Step<State> {
   @Override
   public void replaced(RunId run) {
     new HoldDecisions(this, state.run(run).orElseThrow()).replaced();
+  }
+
+  private void jobsChanged(List<RegisteredJob> jobs, List<String> gone, JobRegistry before) {
+    List<String> names =
+        Stream.concat(jobs.stream().map(RegisteredJob::name), gone.stream()).toList();
+    names.forEach(job -> JobChanges.changed(this, job, before));
+    names.forEach(job -> InputChanges.changed(this, job, before));
+    gone.forEach(this::discardWorkingCopies);
+    jobs.forEach(job -> new Leftovers(this).registered(job.name()));
+    gone.forEach(job -> new Leftovers(this).deleted(job, before));
+    jobs.forEach(
+        job ->
+            before.get(job.name()).ifPresent(old -> UnmetRequests.correct(this, job, old.spec())));
+    jobs.forEach(
+        job ->
+            TaskStateDecisions.renameTasks(
+                this,
+                job.name(),
+                () -> before.renamesTo(job.spec(), job.metadata().renamedFrom())));
   }
 
   private void discardWorkingCopies(String job) {

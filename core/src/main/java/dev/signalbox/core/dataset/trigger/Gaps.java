@@ -6,7 +6,6 @@ import dev.signalbox.core.dataset.DatasetFacts;
 import dev.signalbox.core.dataset.DeferredKeys;
 import dev.signalbox.core.dataset.OffTimes;
 import dev.signalbox.core.dataset.TriggerWindows;
-import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.registry.DatasetCondition;
 import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.schedule.DataWindow;
@@ -52,7 +51,7 @@ public record Gaps(DatasetFacts state, String key, DataWindow window) {
       TriggerView state, String dataset, Completeness.Share share, DataWindow window) {
     Gap gap = new Gaps(state, share.key(), window).of(dataset, share.writer(), share.coverage(), 0);
     boolean mayBeEmpty =
-        state.level().has(Feature.EMPTY_KEYS)
+        state.recordingRules().marksPresumedParts()
             && !share.key().isEmpty()
             && state.lineage().expectedKeys(share.writer()).values().isEmpty();
     if (!mayBeEmpty || gap.outlook() == Outlook.EXPECTED) {

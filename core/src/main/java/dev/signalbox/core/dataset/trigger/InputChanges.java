@@ -27,9 +27,11 @@ public final class InputChanges {
             .get(job == null || before.get(name).isPresent() ? name : job.metadata().renamedFrom())
             .orElse(null);
     List<FormerInputs.Input> lost = new ArrayList<>();
+    List<String> earlier = old == null ? List.of() : datasets.lineage(before).inputsOf(old.name());
     boolean tracked =
         state.recordingRules().tracksFormerInputs()
-            && (datasets.parts().runs(name).findAny().isPresent() || !state.runsOf(name).isEmpty());
+            && (datasets.parts().runs(name).findAny().isPresent()
+                || (!earlier.isEmpty() && !state.runsOf(name).isEmpty()));
     if (tracked) {
       List<String> inputs = state.lineage().inputsOf(name);
       for (FormerInputs.Input input :
@@ -40,11 +42,10 @@ public final class InputChanges {
           lost.add(input);
         }
       }
-      (old == null ? List.<String>of() : datasets.lineage(before).inputsOf(old.name()))
-          .stream()
-              .filter(dataset -> !inputs.contains(dataset))
-              .map(dataset -> new FormerInputs.Input(dataset, datasets.nextNumber(dataset) - 1))
-              .forEach(lost::add);
+      earlier.stream()
+          .filter(dataset -> !inputs.contains(dataset))
+          .map(dataset -> new FormerInputs.Input(dataset, datasets.nextNumber(dataset) - 1))
+          .forEach(lost::add);
     }
     RegisteredJob last = job == null ? old : job;
     if (tracked && last != null && (job == null || !lost.isEmpty())) {

@@ -114,23 +114,24 @@ public record BackfillService(
           .build();
     }
     if (order.ticks().isEmpty()) {
-      // This may be a resent request whose first call already started all the times.
-      return replica
-          .backfills()
-          .ofRequest(order.requestId())
-          .map(earlier -> whole(caller, earlier))
-          .orElseGet(
-              () ->
-                  dev.signalbox.api.v1.Backfill.newBuilder()
-                      .setJob(job.name())
-                      .setRetentionWarning(outlook.getRetentionWarning())
-                      .build());
+      return withoutTimes(caller, job, order, outlook.getRetentionWarning());
     }
     requireAllCanStart(order, more);
     // Upstream jobs start first. A failure midway is safe: downstream backfills wait for them.
     dev.signalbox.api.v1.Backfill.Builder begun = begin(caller, order, request).toBuilder();
     more.forEach(each -> begun.addDownstream(begin(caller, each, request)));
     return begun.mergeFrom(outlook).build();
+  }
+
+  /** This may be a resent request whose first call already started all the times. */
+  private dev.signalbox.api.v1.Backfill withoutTimes(
+      Caller caller, RegisteredJob job, BackfillOrder order, String warning) {
+    var none = dev.signalbox.api.v1.Backfill.newBuilder().setJob(job.name());
+    return replica
+        .backfills()
+        .ofRequest(order.requestId())
+        .map(earlier -> whole(caller, earlier))
+        .orElseGet(() -> none.setRetentionWarning(warning).build());
   }
 
   private BackfillTimes times(RegisteredJob job, List<Tick> ticks, List<String> only) {
