@@ -168,7 +168,7 @@ def test_an_update_without_a_key_warns_of_keys_that_do_not_start(server, tmp_pat
     with apply(server, tmp_path, "keyless", job) as client:
         client.update_dataset("sales", window="2026-01-30", key="acme")
         assert not caplog.records
-        wait_until(lambda: client.get_dataset("b").updates)
+        wait_until("b is written", lambda: client.get_dataset("b").updates)
         assert client.update_dataset("sales", window="2026-01-31") == ["keyless/bill"]
         client.update_dataset("b", window="2026-01-31", empty=True)
         assert client.get_dataset("b", key="acme").calendar[-1] == (date(2026, 1, 31), "EMPTY")
