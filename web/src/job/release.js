@@ -9,7 +9,8 @@ import { canOn } from '../core/session.js';
  * @param {{ job: string, reasons: string[] }} props
  */
 export function Release({ job, reasons }) {
-  if (!canOn('runner', job) || !reasons.some((reason) => reason.endsWith(`signalbox job release ${job}`))) return null;
+  const advised = reasons.some((reason) => `${reason};`.includes(`signalbox job release ${job};`));
+  if (!canOn('runner', job) || !advised) return null;
   const release = () =>
     confirmChange({
       title: `Release the waits of ${job}`,

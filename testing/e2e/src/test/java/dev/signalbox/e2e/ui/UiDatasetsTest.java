@@ -182,8 +182,8 @@ final class UiDatasetsTest {
 
   @Test
   void anUpdateWithoutAKeyNamesTheKeysThatDoNotStart() throws Exception {
-    ui.apply("each", "version: 2\non: {all: [visits]}\nkey: site\nscript: 'true'");
-    Page page = ui.open("datasets/visits");
+    ui.apply("each", "version: 2\non: {all: [hits]}\nkey: site\nscript: 'true'");
+    Page page = ui.open("datasets/hits");
     for (int day = 1; day <= 2; day++) {
       button(page, "Record an update…").click();
       page.getByLabel("Window start").fill("2026-01-0" + day);
