@@ -33,7 +33,7 @@ public final class Cli {
       int code = execute(context, args);
       context.terminal().flush();
       return code;
-    } catch (RuntimeException e) {
+    } catch (Exception e) {
       return failed(context, e);
     }
   }
@@ -65,7 +65,7 @@ public final class Cli {
     };
   }
 
-  private static int execute(ProcessContext context, List<String> args) {
+  private static int execute(ProcessContext context, List<String> args) throws Exception {
     var plain = StatusCommand.plain(context, args);
     if (plain.isPresent()) {
       return plain.get().call();
@@ -75,7 +75,18 @@ public final class Cli {
     List<String> tail = dashes < 0 ? List.of() : args.subList(dashes + 1, args.size());
     CommandLine root = CommandTree.forArguments(context.withTail(tail), head);
     configure(root, context);
-    return root.execute(head.toArray(String[]::new));
+    // The caller reports the failure, so that a write that failed is not tried and reported again.
+    List<Exception> failures = new ArrayList<>();
+    root.setExecutionExceptionHandler(
+        (e, command, result) -> {
+          failures.add(e);
+          return ExitCode.USAGE;
+        });
+    int code = root.execute(head.toArray(String[]::new));
+    if (!failures.isEmpty()) {
+      throw failures.getFirst();
+    }
+    return code;
   }
 
   private static void configure(CommandLine root, ProcessContext context) {
@@ -86,7 +97,6 @@ public final class Cli {
     root.setOut(new PrintWriter(terminal.out(), true, StandardCharsets.UTF_8));
     root.setErr(new PrintWriter(terminal.err(), true, StandardCharsets.UTF_8));
     root.setParameterExceptionHandler((e, arguments) -> failed(context, e));
-    root.setExecutionExceptionHandler((e, command, result) -> failed(context, e));
     root.setExecutionStrategy(Cli::dispatch);
     root.setUsageHelpWidth(HELP_WIDTH);
     root.setCaseInsensitiveEnumValuesAllowed(true);
