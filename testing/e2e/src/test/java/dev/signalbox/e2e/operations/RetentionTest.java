@@ -153,7 +153,9 @@ class RetentionTest {
       ClusterClient cli = ClusterClient.of(server);
       cli.succeeds("job", "apply", load.toString(), mail.toString());
       cli.succeeds("backfill", "load", "--from", "2021-01-01", "--to", "2022-01-01", "--go-on");
-      Await.until("b1 has ended", () -> cli.succeeds("backfill", "list").contains("FAILED"));
+      Await.until(
+          "b1 has ended",
+          () -> cli.run("backfill", "status", "b1").out().contains("FAILED: 2 of 2 runs done"));
       cli.fails("run", "mail", "-p", "tick=2021-01-01T00:00:00Z");
       Await.until("all runs have expired", () -> cli.succeeds("list").equals("no runs\n"));
 
