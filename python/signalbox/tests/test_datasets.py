@@ -172,5 +172,8 @@ def test_an_update_without_a_key_warns_of_keys_that_do_not_start(server, tmp_pat
         assert client.update_dataset("sales", window="2026-01-31") == ["keyless/bill"]
         client.update_dataset("b", window="2026-01-31", empty=True)
         assert client.get_dataset("b", key="acme").calendar[-1] == (date(2026, 1, 31), "EMPTY")
+        assert "nothing has changed" not in caplog.text
+        client.update_dataset("b", window="2026-02-05", empty=True)
+        assert "nothing has changed" in caplog.text
     assert "keyless/bill does not start for 1 key" in caplog.text
     assert "signalbox repair keyless/bill --from 2026-01-31" in caplog.text

@@ -48,7 +48,7 @@ function UpdateForm({ name, datasetKey }) {
     return !found.length;
   }
   if (warnings.length) {
-    return html`<${DialogForm} title="Recorded an update of ${name}">
+    return html`<${DialogForm} title=${empty ? `No key of ${name} was declared empty` : `Recorded an update of ${name}`}>
       ${warnings.map((text) => html`<${Notice}>Warning: ${text}<//>`)}
     <//>`;
   }

@@ -56,7 +56,7 @@ public record DataWindow(Tick tick) {
     /** Includes every window, with bounds small enough that adding a margin cannot overflow. */
     public static final Range ALL = new Range(Long.MIN_VALUE / 4, Long.MAX_VALUE / 4);
 
-    long length() {
+    public long length() {
       return to - from;
     }
   }

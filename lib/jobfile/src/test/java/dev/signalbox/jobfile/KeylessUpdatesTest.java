@@ -145,6 +145,25 @@ class KeylessUpdatesTest {
     assertThat(plan().runs()).isEmpty();
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {16, 19, 22})
+  void aWeekWithADayWithoutAnyDataIsDeclaredEmptyDayByDay(int holiday) {
+    DatasetDriver data = start(FeatureLevel.L7);
+    driver.register("{version: 2, name: total, script: x, on: {all: bills}, window: 1w}");
+    driver.register("{version: 2, name: daily, script: x, on: {all: bills}, produces: days}");
+    IntStream.range(16, 23).filter(day -> day != holiday).forEach(day -> update("sales", day, "a"));
+    assertThat(jobs(data)).doesNotContain("total");
+
+    declareEmpty("2026-02-16", "2026-02-23");
+    assertThat(jobs(data)).containsExactly("total");
+    update("sales", 17, "a");
+    assertThat(jobs(data)).containsExactlyInAnyOrder("bill", "daily", "total");
+
+    var week = DataWindow.parse("2026-02-16", "2026-02-23").orElseThrow();
+    assertThat(new PartStates(driver.state).of("days", "", week))
+        .isEqualTo(PartStates.Status.COMPLETE);
+  }
+
   @Test
   void aKeyWithUnprocessedDataIsNotDeclaredEmpty() {
     DatasetDriver data = start(FeatureLevel.L7);

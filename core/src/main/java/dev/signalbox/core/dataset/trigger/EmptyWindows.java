@@ -20,7 +20,9 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 
 /** Completes windows for which there was nothing to write. That is not an update. */
 final class EmptyWindows {
@@ -62,23 +64,49 @@ final class EmptyWindows {
     }
   }
 
-  /** The dataset's own windows if they make up the requested one, because consumers follow them. */
+  /** Splits the requested window as the dataset's own windows do, because consumers follow them. */
   private static List<DataWindow> windowsOf(
       TriggerView state, DatasetRequest.DeclareEmpty request) {
+    DataWindow asked = request.window();
     Parts whole = Versions.whole(state, request.dataset());
     List<DataWindow> own =
         whole
             .log()
-            .overlapping(request.window())
+            .overlapping(asked)
             .map(PartLog::windowOf)
-            .filter(request.window()::includes)
+            .filter(asked::includes)
             .limit(DECLARED_MAX + 1)
             .toList();
-    return (own.isEmpty()
-            || own.size() > DECLARED_MAX
-            || !whole.coverage().covers(request.window()))
-        ? List.of(request.window())
-        : own;
+    if (own.size() > DECLARED_MAX) {
+      return List.of(asked);
+    }
+    if (!own.isEmpty() && whole.coverage().covers(asked)) {
+      return own;
+    }
+    return own.stream()
+        .findFirst()
+        .or(() -> whole.log().newest().map(PartLog::windowOf))
+        .flatMap(sample -> split(asked, sample))
+        .orElse(List.of(asked))
+        .stream()
+        .map(each -> own.stream().filter(each::matches).findFirst().orElse(each))
+        .toList();
+  }
+
+  /** Empty unless the window consists of whole windows like the sample. */
+  private static Optional<List<DataWindow>> split(DataWindow window, DataWindow sample) {
+    DataWindow.Range all = window.range(sample.unitMs());
+    DataWindow.Range one = sample.range(sample.unitMs());
+    long count = all.length() / one.length();
+    long offset = all.from() - one.from();
+    if (count < 2
+        || count > DECLARED_MAX
+        || all.length() % one.length() != 0
+        || offset % one.length() != 0) {
+      return Optional.empty();
+    }
+    long first = offset / one.length();
+    return Optional.of(LongStream.range(first, first + count).mapToObj(sample::neighbor).toList());
   }
 
   /** {@code share} names the dataset, the key and the job. */

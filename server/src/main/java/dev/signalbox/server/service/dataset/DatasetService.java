@@ -169,7 +169,13 @@ public record DatasetService(RunFinder runs, Proposals proposals, QueryPool quer
     }
     long keys = Completeness.abandoned(messages.facts(), name, key, window).count();
     var _ = change(new DatasetRequest.DeclareEmpty(name, key, window));
-    return UpdateDatasetResponse.newBuilder().setEmptyKeys((int) keys).build();
+    var response = UpdateDatasetResponse.newBuilder().setEmptyKeys((int) keys);
+    if (keys == 0) {
+      response.addWarnings(
+          "nothing has changed. If no key has data in this window, give the whole window of the job that waits. If a key has data that is not processed yet, run: signalbox repair "
+              + name);
+    }
+    return response.build();
   }
 
   private List<String> unstartedKeys(Caller caller, Announcement update) {
