@@ -136,6 +136,7 @@ nav:
           - reference/configuration.md
           - reference/metrics.md
           - reference/errors.md
+          - reference/warnings.md
           - reference/api.md
           - reference/rpcs.md
   - Development:

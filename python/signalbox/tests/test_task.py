@@ -81,6 +81,26 @@ def test_a_real_task_reads_its_parameters_and_window_and_passes_outputs_on(serve
     assert {each["item"] for each in outputs.values() if each} == {"Smith, John", "Zoë"}
 
 
+def test_a_task_and_its_runner_add_warnings_to_the_run(server, tmp_path):
+    (tmp_path / "steps.py").write_text(
+        "import pandas\ndef totals():\n    return pandas.Series([1], index=['a'])\n"
+    )
+    own = "from signalbox import task; task.warn('only\\n3 rows', 'few-rows')"
+    job = tmp_path / "warns.yaml"
+    tasks = {
+        "own": {"command": [sys.executable, "-c", own]},
+        "totals": {"python": "steps.py:totals"},
+    }
+    job.write_text(json.dumps({"version": 2, "assets": ["steps.py"], "tasks": tasks}))
+    with signalbox.Client(server.address) as client:
+        run = client.submit_job(job)
+        run.wait()
+        info = run.info()
+
+    assert set(info.warning_codes) == {"few-rows", "python.lost-value"}
+    assert "task own: only\n3 rows" in info.warnings
+
+
 def test_the_module_does_not_import_grpc():
     code = "import signalbox.task, sys; print({'grpc', 'google.protobuf'} & set(sys.modules))"
     assert subprocess.check_output([sys.executable, "-c", code], text=True) == "set()\n"

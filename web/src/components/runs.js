@@ -20,6 +20,7 @@ export const RunTags = ({ run }) =>
   [
     ['warn', run.late && 'Late'],
     ['warn', run.partial && 'Partial'],
+    ['warn', run.warningCodes?.length ? 'Warning' : false],
     ['warn', run.unreleased && 'Resources not released'],
     ['ok', run.repairedBy && `Repaired by ${run.repairedBy}`],
     ['idle', run.supersededBy && `Superseded by ${run.supersededBy}`],

@@ -88,9 +88,11 @@ class RunInfo:
     matched_error: str = ""
     """With `list_runs(error=...)`: the first message that matches."""
     warnings: tuple[str, ...] = ()
-    """For a retry: how it differs from running the job from scratch. Empty in `list_runs`."""
+    """The texts of the run's warnings. Empty in `list_runs`."""
     unreleased: tuple[str, ...] = ()
     """The teardown tasks that have not released the run's resources."""
+    warning_codes: tuple[str, ...] = ()
+    """The distinct codes of its warnings."""
 
     @property
     def done(self) -> bool:

@@ -32,6 +32,7 @@ __all__ = [
     "set_output",
     "set_outputs",
     "tick",
+    "warn",
     "window",
 ]
 
@@ -194,6 +195,18 @@ def send(event: str, id: str | int, fields: Mapping[str, object] | None = None) 
     The task must list the event in `sends`. A job triggered by it starts one run for each `id`.
     """
     _append(_line("signalbox_event", {"event": event, "id": str(id), "fields": fields}, typed=True))
+
+
+def warn(text: str, code: str = "custom") -> None:
+    """Adds a warning to the run's result, if this task succeeds.
+
+    `code` has lower-case letters, digits and hyphens. This needs Signalbox 0.7.0 on the worker.
+    """
+    if not re.fullmatch(r"[a-z][a-z0-9-]{0,63}", code):
+        raise TaskError(
+            f'"{code}" is not a warning code; use lower-case letters, digits and hyphens'
+        )
+    _append(_line("signalbox_warning", f"{code}: {text}", typed=True))
 
 
 def _with_zone(time: dt.date | str) -> dt.date | str:

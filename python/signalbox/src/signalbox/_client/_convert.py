@@ -40,6 +40,7 @@ def run_info(run: Any) -> models.RunInfo:
         **_copy(run, "note_count matched_error"),
         params=dict(run.params),
         warnings=tuple(run.warnings),
+        warning_codes=tuple(run.warning_codes),
         unreleased=tuple(run.unreleased),
         tasks=tuple(map(_task_info, run.tasks)),
         create_time=_time(run, "create_time"),

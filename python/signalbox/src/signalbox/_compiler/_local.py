@@ -300,8 +300,9 @@ class _Run:
         is_open = self.tracer.version == 1 and "rules" not in self.tracer.job.keys
         if is_open and (text := _release05.difference(task, params, str(home), arguments)):
             _exchange.warn(
+                "release.changed-result",
                 f"task {step.name}: {text}. A job that was registered under that release still"
-                ' gets its values. If the new ones are right, set rules="0.6" in @job'
+                ' gets its values. If the new ones are right, set rules="0.6" in @job',
             )
         files = _outputs.Files(str(home), step.name)
         watch = _outputs.Watch(arguments if self.tracer.version > 1 else {}, files)
@@ -385,7 +386,11 @@ def _read_values(file: Path) -> dict[str, Any]:
     lines = (
         each.partition("=") for each in (file.read_text() if file.exists() else "").splitlines()
     )
-    return {k.removesuffix(":"): (json.loads if k[-1:] == ":" else Untyped)(v) for k, _, v in lines}
+    return {
+        k.removesuffix(":"): (json.loads if k[-1:] == ":" else Untyped)(v)
+        for k, _, v in lines
+        if not (k == "signalbox_warning:" and v.startswith(('"python.', '"release.')))
+    }
 
 
 def _parameter_values(declared: Mapping[str, Any], given: Mapping[str, Any]) -> dict[str, Any]:

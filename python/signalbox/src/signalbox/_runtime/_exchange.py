@@ -288,8 +288,12 @@ def _to_pandas(pandas: Any, table: Any) -> Any:
     return frame
 
 
-def warn(text: str) -> None:
+def warn(code: str, text: str) -> None:
+    """Logs a warning, and adds it to the run's result."""
     print("WARNING signalbox: " + text, file=sys.stderr)
+    if "SIGNALBOX_VALUES" in os.environ:
+        with open(os.environ["SIGNALBOX_VALUES"], "a", encoding="ascii") as file:
+            file.write(f"signalbox_warning:={json.dumps(f'{code}: {text}')}\n")
 
 
 def _is_scalar(hint: Any, kind: str) -> bool:

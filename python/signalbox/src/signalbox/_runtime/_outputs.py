@@ -110,7 +110,10 @@ class Files:
         if not os.path.exists(full) and (self.refusal or self.limits_paths):
             return "", ""
         if self.refusal or (self.limits_paths and _size(full) > _NAMED_BYTES_MAX):
-            warn(f'later tasks get the path {inside}, but its content only through "artifacts"')
+            warn(
+                "python.passed-as-path",
+                f'later tasks get the path {inside}, but its content only through "artifacts"',
+            )
             return "", ""
         self._named.add(inside)
         self._marker = self._marker or self.write("bin", b"", "files")
@@ -164,7 +167,8 @@ class Watch:
         for name, before in self.shapes.items():
             if result is None and _shape(self.arguments[name]) != before:
                 warn(
-                    f"the task has changed its argument {name}; return it, or no other task sees that"
+                    "python.changed-argument",
+                    f"the task has changed its argument {name}; return it, or no other task sees that",
                 )
 
 
@@ -241,7 +245,7 @@ class _Writer:
                 raise
             value = self.files.write_json(self.typed[0])
         if loss:
-            warn(loss)
+            warn("python.lost-value", loss)
         texts = self._limited(self._fields(result, value, unpacks))
         typed = self.typed[0] if self.typed else value
         if is_plain and self.whole:
@@ -264,7 +268,10 @@ class _Writer:
         """Whether to omit the array's plain JSON, because it is long and only Python reads it."""
         if not self.typed and type(value).__name__ == "Series" and hasattr(value, "loc"):
             if not value.index.equals(sys.modules["pandas"].RangeIndex(len(value))):
-                warn("a Series is passed on without its index; use to_frame() or @task to keep it")
+                warn(
+                    "python.lost-value",
+                    "a Series is passed on without its index; use to_frame() or @task to keep it",
+                )
             return False
         shape = getattr(value, "shape", ()) if self.strict and not self.lists else ()
         return isinstance(shape, tuple) and max(shape, default=0) > _ARRAY_ITEMS_MAX
@@ -335,7 +342,8 @@ class _Writer:
                 sizes[name] = len(name) + len(texts[name])
                 if isinstance(values[name], str) and not self.strict:
                     warn(
-                        f'"{name}" is too long for an output, so tasks that are not Python functions get the path of a JSON file'
+                        "python.passed-as-path",
+                        f'"{name}" is too long for an output, so tasks that are not Python functions get the path of a JSON file',
                     )
         return texts
 

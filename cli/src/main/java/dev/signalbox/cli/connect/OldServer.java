@@ -82,6 +82,11 @@ public final class OldServer implements ClientInterceptor {
             && supportedLevel(next) < FeatureLevel.L7.number()) {
           throw unsupported(List.of("--empty"));
         }
+        if (request instanceof ListRequest list
+            && !list.getWarning().isEmpty()
+            && supportedLevel(next) < FeatureLevel.L7.number()) {
+          throw unsupported(List.of("--warning"));
+        }
         super.sendMessage(request);
       }
     };

@@ -62,7 +62,7 @@ public final class RunText {
     if (!repair(run).isEmpty()) {
       text.append(repair(run)).append('\n');
     }
-    text.append(RetryText.unreleased(run)).append(RetryText.warnings(run.getWarningsList()));
+    text.append(RetryText.unreleased(run)).append(warnings(run));
     for (Task task : run.getTasksList()) {
       new TreeMap<>(task.getStateReadMap())
           .forEach(
@@ -168,6 +168,12 @@ public final class RunText {
       String message =
           width > 0 ? BEFORE_ERROR.matcher(run.getMessage()).replaceFirst("") : run.getMessage();
       String mark = run.getUnreleasedCount() > 0 ? "resources not released" : repair(run);
+      if (run.getWarningCodesCount() > 0) {
+        mark +=
+            (mark.isEmpty() ? "" : "; ")
+                + "warning: "
+                + Cells.printable(String.join(", ", run.getWarningCodesList()));
+      }
       cells.add(Cell.left((mark.isEmpty() ? "" : "(" + mark + ") ") + Cells.printable(message)));
       table.add(cells);
     }
@@ -387,5 +393,14 @@ public final class RunText {
     }
     Instant until = ended ? Times.instant(end) : clock.instant();
     return Durations.show(Duration.between(Times.instant(start), until));
+  }
+
+  /** An older server sends no codes. */
+  private static String warnings(Run run) {
+    List<String> texts = new ArrayList<>(run.getWarningsList());
+    for (int i = 0; i < Math.min(texts.size(), run.getWarningDetailsCount()); i++) {
+      texts.set(i, texts.get(i) + " [" + run.getWarningDetails(i).getCode() + "]");
+    }
+    return RetryText.warnings(texts);
   }
 }

@@ -1,6 +1,7 @@
 package dev.signalbox.copy.db;
 
 import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.warning.WarningCode;
 import dev.signalbox.sql.extended.ExtendedException;
 import java.sql.SQLException;
 import java.util.List;
@@ -91,7 +92,12 @@ final class MySqlReplacement implements Replacement {
       session.control(drop(old));
     } catch (SQLException e) {
       // Only warn, because the target has already been replaced.
-      session.log("Warning: cannot drop the previous table " + old.table() + ": " + e.getMessage());
+      session.log(
+          WarningCode.COPY_CLEANUP.prefix()
+              + "cannot drop the previous table "
+              + old.table()
+              + ": "
+              + e.getMessage());
     }
     unlock(staging.table());
     locked = false;

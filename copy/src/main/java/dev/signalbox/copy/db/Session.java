@@ -2,6 +2,7 @@ package dev.signalbox.copy.db;
 
 import dev.signalbox.core.job.JobOrigin;
 import dev.signalbox.core.job.JobRules;
+import dev.signalbox.core.warning.WarningCode;
 import dev.signalbox.rows.output.Frame.Column;
 import dev.signalbox.rows.output.TypeId;
 import dev.signalbox.rows.sql.OriginWarning;
@@ -75,7 +76,7 @@ public final class Session {
   /** Logs a difference from release 0.4, if it is unknown which release the job is for. */
   public void warnOfRules(String difference) {
     if (rules == JobRules.UNKNOWN) {
-      log("Warning: " + JobRules.warning(difference) + ".");
+      log(WarningCode.RELEASE_CHANGED_RESULT.prefix() + JobRules.warning(difference) + ".");
     }
   }
 

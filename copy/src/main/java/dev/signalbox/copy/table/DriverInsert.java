@@ -13,6 +13,7 @@ import dev.signalbox.copy.type.Cells;
 import dev.signalbox.copy.type.Conversion;
 import dev.signalbox.copy.type.SqlTypes;
 import dev.signalbox.core.text.Quoting;
+import dev.signalbox.core.warning.WarningCode;
 import dev.signalbox.rows.output.TypeId;
 import dev.signalbox.sql.split.Dialect;
 import java.sql.PreparedStatement;
@@ -111,8 +112,9 @@ final class DriverInsert implements BulkInsert {
         && column.typeName().matches("(?i)(var)?char|text")
         && warned.add(column.name())) {
       session.log(
-          "Warning: column %s gets text that is not ASCII. SQL Server replaces characters outside its code page, unless it is NVARCHAR or has a UTF-8 collation."
-              .formatted(Quoting.quote(column.name())));
+          WarningCode.COPY_CODE_PAGE.prefix()
+              + "column %s gets text that is not ASCII. SQL Server replaces characters outside its code page, unless it is NVARCHAR or has a UTF-8 collation."
+                  .formatted(Quoting.quote(column.name())));
     }
   }
 

@@ -12,6 +12,7 @@ import dev.signalbox.copy.type.SourceColumn;
 import dev.signalbox.core.job.CopySpec;
 import dev.signalbox.core.job.CopySpec.Mode;
 import dev.signalbox.core.text.Quoting;
+import dev.signalbox.core.warning.WarningCode;
 import dev.signalbox.rows.sql.CopyOrder;
 import dev.signalbox.rows.sql.CopySettings;
 import dev.signalbox.sql.extended.ExtendedException;
@@ -183,7 +184,8 @@ public final class DriverLoad implements AutoCloseable {
         throw e;
       }
       session.log(
-          "Warning: the rows are written straight into the table, because a staging table cannot be created: "
+          WarningCode.COPY_NO_STAGING.prefix()
+              + "the rows are written straight into the table, because a staging table cannot be created: "
               + target.reason(e));
       return false;
     }
@@ -456,7 +458,12 @@ public final class DriverLoad implements AutoCloseable {
       try {
         table.drop();
       } catch (SQLException e) {
-        session.log("Warning: cannot drop " + table.quoted() + ": " + table.reason(e));
+        session.log(
+            WarningCode.COPY_CLEANUP.prefix()
+                + "cannot drop "
+                + table.quoted()
+                + ": "
+                + table.reason(e));
       }
     }
     scratch.clear();

@@ -16,6 +16,7 @@ import dev.signalbox.copy.type.SourceColumn.Origin;
 import dev.signalbox.copy.type.TypeProfile;
 import dev.signalbox.copy.type.Widening;
 import dev.signalbox.core.text.Quoting;
+import dev.signalbox.core.warning.WarningCode;
 import dev.signalbox.rows.output.ColumnType;
 import dev.signalbox.rows.output.TypeId;
 import dev.signalbox.rows.sql.CopyOrder;
@@ -180,7 +181,7 @@ final class Evolution {
     if (order.settings().protects() || rules.isKey(column.name())) {
       throw CopyErrors.invalid(problem);
     }
-    notes.add("Warning: " + problem + ".");
+    notes.add(WarningCode.COPY_COLUMN_TYPE.prefix() + problem + ".");
     return false;
   }
 
@@ -258,7 +259,8 @@ final class Evolution {
             missing.stream()
                 .map(
                     name ->
-                        "Warning: column "
+                        WarningCode.COPY_MISSING_COLUMN.prefix()
+                            + "column "
                             + Quoting.quote(name)
                             + " is not in the result, so it is NULL in new rows."))
         .toList();

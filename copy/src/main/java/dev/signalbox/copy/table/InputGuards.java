@@ -8,6 +8,7 @@ import dev.signalbox.core.job.CopyOptions.Alter;
 import dev.signalbox.core.job.CopySpec;
 import dev.signalbox.core.job.CopySpec.Mode;
 import dev.signalbox.core.text.Quoting;
+import dev.signalbox.core.warning.WarningCode;
 import dev.signalbox.rows.output.JsonText;
 import dev.signalbox.rows.output.Value;
 import dev.signalbox.rows.sql.CopyOrder;
@@ -25,7 +26,8 @@ public final class InputGuards {
    * Only a warning: a later task may empty a staging table, and a state can advance without rows.
    */
   public static final String EMPTY_TABLE =
-      "Warning: the table was empty, but the task's state has advanced, so earlier rows may be missing. To start over, run \"signalbox state clear JOB TASK\".";
+      WarningCode.COPY_MISSING_HISTORY.prefix()
+          + "the table was empty, but the task's state has advanced, so earlier rows may be missing. To start over, run \"signalbox state clear JOB TASK\".";
 
   private InputGuards() {}
 
@@ -40,7 +42,8 @@ public final class InputGuards {
     Mode mode = order.spec().mode();
     if (mode == Mode.WINDOW) {
       return Optional.of(
-          "Warning: the table is new, so it has only this run's window. To copy earlier windows, run \"signalbox backfill\".");
+          WarningCode.COPY_MISSING_HISTORY.prefix()
+              + "the table is new, so it has only this run's window. To copy earlier windows, run \"signalbox backfill\".");
     }
     if (!expectsRows(order)) {
       return Optional.empty();
@@ -54,7 +57,7 @@ public final class InputGuards {
                 "a merge creates a missing table although its state has advanced", "it fails"))) {
       throw CopyErrors.invalid(problem);
     }
-    return Optional.of("Warning: " + problem + ".");
+    return Optional.of(WarningCode.COPY_MISSING_HISTORY.prefix() + problem + ".");
   }
 
   /** Call this if the rows share no column with the existing table. Returns a warning. */
@@ -87,7 +90,7 @@ public final class InputGuards {
                 "a file with a doubtful header replaces all columns", "it is rejected"))) {
       throw CopyErrors.invalid(problem);
     }
-    return Optional.of("Warning: " + problem + ".");
+    return Optional.of(WarningCode.COPY_NO_SHARED_COLUMN.prefix() + problem + ".");
   }
 
   private static String abridged(List<String> names) {

@@ -16,6 +16,7 @@ import dev.signalbox.core.job.CopySpec;
 import dev.signalbox.core.job.CopySpec.Mode;
 import dev.signalbox.core.job.JobRules;
 import dev.signalbox.core.text.Quoting;
+import dev.signalbox.core.warning.WarningCode;
 import dev.signalbox.rows.output.TypeId;
 import dev.signalbox.rows.sql.CopyOrder;
 import dev.signalbox.rows.sql.CopySettings;
@@ -188,7 +189,8 @@ final class Planner {
             false,
             List.of(
                 plan.notes().getFirst(),
-                "Warning: its own defaults, constraints and grants are gone. With \"rules: 0.5\", a copy keeps them."));
+                WarningCode.COPY_LOST_DEFINITION.prefix()
+                    + "its own defaults, constraints and grants are gone. With \"rules: 0.5\", a copy keeps them."));
   }
 
   private Plan replace(ExistingTable table, List<SourceColumn> result, Set<String> unfit)
@@ -245,8 +247,10 @@ final class Planner {
   private String missingNote(TargetColumn column, boolean marked) {
     String text = Quoting.quote(column.name()) + " is not in the result, so it is NULL";
     return disposable
-        ? "Warning: " + JobRules.warning("column " + text + ", where release 0.4 dropped it") + "."
-        : (marked ? "Warning: column " : "Column ") + text + ".";
+        ? WarningCode.RELEASE_CHANGED_RESULT.prefix()
+            + JobRules.warning("column " + text + ", where release 0.4 dropped it")
+            + "."
+        : (marked ? WarningCode.COPY_MISSING_COLUMN.prefix() + "column " : "Column ") + text + ".";
   }
 
   private static Optional<TargetColumn> column(ExistingTable table, SourceColumn column) {

@@ -7,6 +7,7 @@ import dev.signalbox.copy.db.TableName;
 import dev.signalbox.copy.db.TargetColumn;
 import dev.signalbox.copy.type.SqlTypes;
 import dev.signalbox.core.text.Quoting;
+import dev.signalbox.core.warning.WarningCode;
 import dev.signalbox.rows.output.TypeId;
 import java.math.BigInteger;
 import java.sql.SQLException;
@@ -54,8 +55,9 @@ final class Sequences {
               .isPresent();
       if (filled && !sequences.get(i).isEmpty() && !advance(name, sequences.get(i))) {
         warnings.add(
-            "Column %s takes its default from the sequence %s, which could not be advanced. It may give numbers that are now in use."
-                .formatted(Quoting.quote(name), sequences.get(i)));
+            WarningCode.COPY_SEQUENCE.prefix()
+                + "Column %s takes its default from the sequence %s, which could not be advanced. It may give numbers that are now in use."
+                    .formatted(Quoting.quote(name), sequences.get(i)));
       }
     }
     return warnings;

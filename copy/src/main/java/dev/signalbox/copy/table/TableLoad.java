@@ -16,6 +16,7 @@ import dev.signalbox.copy.type.SqlTypes;
 import dev.signalbox.core.job.CopySpec;
 import dev.signalbox.core.job.CopySpec.Mode;
 import dev.signalbox.core.text.Quoting;
+import dev.signalbox.core.warning.WarningCode;
 import dev.signalbox.rows.output.TypeId;
 import dev.signalbox.sql.extended.ExtendedException;
 import java.io.IOException;
@@ -118,7 +119,8 @@ public final class TableLoad implements AutoCloseable {
     if (session.product() == Product.SQLITE
         && catalog.comment(target).matches("(?is).*\\bon\\s+conflict\\s+(ignore|replace)\\b.*")) {
       notes.add(
-          "Warning: the table's ON CONFLICT clause applies, so it may keep fewer rows than were copied.");
+          WarningCode.COPY_ON_CONFLICT.prefix()
+              + "the table's ON CONFLICT clause applies, so it may keep fewer rows than were copied.");
     }
   }
 

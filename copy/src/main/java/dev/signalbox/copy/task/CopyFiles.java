@@ -12,6 +12,7 @@ import dev.signalbox.core.job.FileKind;
 import dev.signalbox.core.job.JobRules;
 import dev.signalbox.core.job.Location;
 import dev.signalbox.core.text.Quoting;
+import dev.signalbox.core.warning.WarningCode;
 import dev.signalbox.rows.output.TypeId;
 import dev.signalbox.spi.connection.ConnectionTypes;
 import dev.signalbox.spi.connection.FileStore;
@@ -139,7 +140,8 @@ final class CopyFiles implements Closeable {
                     context
                         .log()
                         .line(
-                            "Warning: column "
+                            WarningCode.COPY_LONG_NUMBER.prefix()
+                                + "column "
                                 + Quoting.quote(name)
                                 + " has numbers of more than 15 digits, which are written as text. Round them in the query to get numbers."));
       }

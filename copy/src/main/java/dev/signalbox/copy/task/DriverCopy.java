@@ -13,6 +13,7 @@ import dev.signalbox.copy.type.SourceColumn;
 import dev.signalbox.core.job.CopySpec;
 import dev.signalbox.core.job.CopySpec.Mode;
 import dev.signalbox.core.text.Quoting;
+import dev.signalbox.core.warning.WarningCode;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.util.List;
@@ -66,7 +67,9 @@ record DriverCopy(Session session, DriverLoad load, LoadPolicy policy) {
     if (load.isStaged()) {
       policy.verify(session, load.target(), Optional.of(content(deleted)), complete);
     } else if (!policy.order().settings().checks().isEmpty()) {
-      session.log("Warning: without a staging table, the checks run only after the copy.");
+      session.log(
+          WarningCode.COPY_NO_STAGING.prefix()
+              + "without a staging table, the checks run only after the copy.");
     }
     Map<String, String> published = load.publish(outputs, deleted);
     policy.record(session, load.target());

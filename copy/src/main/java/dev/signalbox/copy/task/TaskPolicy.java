@@ -14,6 +14,7 @@ import dev.signalbox.copy.type.SqlTypes;
 import dev.signalbox.core.job.Check;
 import dev.signalbox.core.job.CopySpec.Mode;
 import dev.signalbox.core.text.Quoting;
+import dev.signalbox.core.warning.WarningCode;
 import dev.signalbox.rows.output.TypeId;
 import dev.signalbox.rows.sql.CopyOrder;
 import dev.signalbox.sql.child.BoundProgram;
@@ -98,7 +99,8 @@ final class TaskPolicy implements LoadPolicy {
       context
           .log()
           .line(
-              "Warning: the run has only window_date, so it replaces that day in UTC. For another time zone, give window_start and window_end too.");
+              WarningCode.RUN_WINDOW.prefix()
+                  + "the run has only window_date, so it replaces that day in UTC. For another time zone, give window_start and window_end too.");
     }
     boolean local =
         SqlTypes.family(source.type().id()) == TypeId.TIMESTAMP

@@ -7,6 +7,7 @@ import dev.signalbox.copy.db.TargetColumn;
 import dev.signalbox.copy.type.SourceColumn.Origin;
 import dev.signalbox.core.job.JobRules;
 import dev.signalbox.core.text.Quoting;
+import dev.signalbox.core.warning.WarningCode;
 import dev.signalbox.rows.output.ColumnType;
 import dev.signalbox.rows.output.TypeId;
 import dev.signalbox.rows.output.Value;
@@ -145,7 +146,7 @@ public final class Conversion {
         .filter(_ -> types[at].rules == JobRules.UNKNOWN)
         .map(
             old ->
-                "Warning: "
+                WarningCode.RELEASE_CHANGED_RESULT.prefix()
                     + JobRules.warning(
                         "in column " + Quoting.quote(source.name()) + ", release 0.4 stored " + old)
                     + ".");

@@ -5,6 +5,7 @@ import dev.signalbox.copy.db.TableName;
 import dev.signalbox.core.codec.Hashes;
 import dev.signalbox.core.job.JobRules;
 import dev.signalbox.core.text.Quoting;
+import dev.signalbox.core.warning.WarningCode;
 import dev.signalbox.rows.output.TypeId;
 import dev.signalbox.rows.output.Value;
 import dev.signalbox.tabular.Doubles;
@@ -102,8 +103,9 @@ final class KeySpellings {
       if (hasOnly(other, old ? encoded : decoded)) {
         warning =
             warning.isEmpty()
-                ? "Warning: %s and its Base64 form %s count as one key, because release 0.4 stored Base64."
-                    .formatted(Quoting.quote(decoded), Quoting.quote(encoded))
+                ? WarningCode.COPY_KEY_SPELLING.prefix()
+                    + "%s and its Base64 form %s count as one key, because release 0.4 stored Base64."
+                        .formatted(Quoting.quote(decoded), Quoting.quote(encoded))
                 : warning;
         return Value.Text.of(other);
       }
@@ -118,8 +120,9 @@ final class KeySpellings {
     boolean both = Arrays.binarySearch(keys, hash(own)) >= 0;
     if (both && warning.isEmpty()) {
       warning =
-          "Warning: the table has both the keys %s and %s. Rows with the spelling %2$s are not updated; if both are the same source row, delete that one."
-              .formatted(Quoting.quote(own), Quoting.quote(other));
+          WarningCode.COPY_KEY_SPELLING.prefix()
+              + "the table has both the keys %s and %s. Rows with the spelling %2$s are not updated; if both are the same source row, delete that one."
+                  .formatted(Quoting.quote(own), Quoting.quote(other));
     }
     return !both;
   }

@@ -13,6 +13,7 @@ import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunRules;
 import dev.signalbox.core.run.RunSize;
 import dev.signalbox.core.run.Task;
+import dev.signalbox.core.warning.WarningCode;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -73,7 +74,9 @@ public final class ApprovalDecisions {
     RunRules rules = step.rulesOf(run.id());
     rules.attemptStarted(task, step.state().clockMs());
     rules.attemptEnded(
-        task, warning.map(text -> outcome.withNote("warning: " + text)).orElse(outcome), 0);
+        task,
+        warning.map(WarningCode.DATASET_CHANGED::of).map(outcome::withNote).orElse(outcome),
+        0);
     return step.accepted(run.id());
   }
 

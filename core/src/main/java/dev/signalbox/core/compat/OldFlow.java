@@ -10,6 +10,7 @@ import dev.signalbox.core.run.CommittedSql;
 import dev.signalbox.core.run.FlowRules;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunDetails;
 import dev.signalbox.core.run.RunEvent;
 import dev.signalbox.core.run.TaskState;
 import dev.signalbox.core.validation.SpecCheck;
@@ -24,6 +25,16 @@ final class OldFlow {
   private OldFlow() {}
 
   static class Level6 extends FlowRules {
+    @Override
+    public RunDetails stored(RunDetails details) {
+      return details.withoutWarningCodes();
+    }
+
+    @Override
+    public boolean recordsWarnings() {
+      return false;
+    }
+
     @Override
     public boolean retriesShareBackfillState() {
       return false;

@@ -10,6 +10,7 @@ import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.run.TaskDatasets;
 import dev.signalbox.core.schedule.DataWindow;
+import dev.signalbox.core.warning.WarningCode;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -54,8 +55,9 @@ final class OverwrittenRuns {
           RunMetadata.warned(
               RunMetadata.withInputs(
                   other.submission(), own.with(own.key(), versions, own.waiting())),
-              "%s may have overwritten this run's results, using an older version of %s; run: signalbox repair %s"
-                  .formatted(stale.id(), String.join(" and ", changed), job));
+              WarningCode.DATASET_OVERWRITTEN.of(
+                  "%s may have overwritten this run's results, using an older version of %s; run: signalbox repair %s"
+                      .formatted(stale.id(), String.join(" and ", changed), job)));
       step.emit(new RunEvent.InputsRead(other.id(), next.origin().details()));
     }
   }

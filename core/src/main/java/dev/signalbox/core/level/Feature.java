@@ -169,7 +169,8 @@ public enum Feature {
   JOB_ORIGINS(FeatureLevel.L7, "\"rules: 0.6\""),
   /** At earlier levels, approvals and timers need a worker that has their labels, and slots. */
   PASSIVE_WAITS(FeatureLevel.L7, "approvals and timers on any server"),
-  EMPTY_KEYS(FeatureLevel.L7, "declaring the keys of a window empty");
+  EMPTY_KEYS(FeatureLevel.L7, "declaring the keys of a window empty"),
+  WARNINGS(FeatureLevel.L7, "the warnings of tasks");
 
   private final FeatureLevel since;
   private final String description;

@@ -13,6 +13,7 @@ import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.run.TaskResources;
 import dev.signalbox.core.run.TaskState;
 import dev.signalbox.core.validation.Engines;
+import dev.signalbox.core.warning.WarningCode;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -74,7 +75,10 @@ public final class UnmetRequests {
               + job.latest().number();
       step.emit(
           new RunEvent.InputsRead(
-              run.id(), RunMetadata.warned(run.submission(), warning).origin().details()));
+              run.id(),
+              RunMetadata.warned(run.submission(), WarningCode.RUN_REQUESTS.of(warning))
+                  .origin()
+                  .details()));
     }
   }
 

@@ -11,6 +11,7 @@ import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.text.JsonArray;
 import dev.signalbox.core.value.Values;
+import dev.signalbox.core.warning.WarningCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -102,16 +103,22 @@ public record Inspection(
         ErrorCode.TASK_CHECK_FAILED.message(String.join("; ", errors))
             + (warning.isEmpty() ? "" : "; " + warning)
             + (committed ? "" : "; no row was written");
-    return new Outcome(
-        errors.isEmpty() ? AttemptState.SUCCEEDED : AttemptState.FAILED,
-        0,
-        0,
-        errors.isEmpty() ? warning : error,
-        reported.silent(),
-        Values.NONE,
-        reported.artifacts(),
-        reported.outputBytes(),
-        reported.usage());
+    Outcome judged =
+        new Outcome(
+            errors.isEmpty() ? AttemptState.SUCCEEDED : AttemptState.FAILED,
+            0,
+            0,
+            errors.isEmpty() ? warning : error,
+            reported.silent(),
+            Values.NONE,
+            reported.artifacts(),
+            reported.outputBytes(),
+            reported.usage(),
+            reported.warnings());
+    for (String text : warnings) {
+      judged = judged.withWarning(WarningCode.CHECK_WARNED.of(text));
+    }
+    return judged;
   }
 
   private static Inspection ofCopy(TaskSpec task, CopySpec target, Outcome reported) {

@@ -15,6 +15,7 @@ import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.taskstate.TaskStates;
+import dev.signalbox.core.warning.WarningCode;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
@@ -75,6 +76,10 @@ public record PlannedRetry(Submission submission, Plan plan, String conflict) {
       conflict =
           RepeatedAppends.conflict(plan.trial().run(), retry.origin().details().carryover())
               .orElse("");
+    } else {
+      retry =
+          RunMetadata.warnedByTasks(
+              retry, RetryWarnings.ofReused(family.all(), plan.reuse().results()));
     }
     return new PlannedRetry(retry, plan, selection.tasks().isEmpty() ? conflict : "");
   }
@@ -90,15 +95,13 @@ public record PlannedRetry(Submission submission, Plan plan, String conflict) {
         new ReplacedTables(
             plan, table -> lastWriters.apply(table).filter(run -> !related.contains(run)));
     return new PlannedRetry(submission, plan.withProblems(replaced.problems()), conflict)
-        .withWarnings(replaced.warnings());
+        .withWarnings(WarningCode.RETRY_STALE_RESULT, replaced.warnings());
   }
 
-  public PlannedRetry withWarnings(List<String> more) {
+  public PlannedRetry withWarnings(WarningCode code, List<String> texts) {
     Submission warned = submission;
-    for (String warning : more) {
-      warned =
-          RunMetadata.withCarryover(
-              warned, warned.origin().details().carryover().withWarning(Bounds.message(warning)));
+    for (String text : texts) {
+      warned = RunMetadata.warned(warned, code.of(Bounds.message(text)));
     }
     return new PlannedRetry(warned, plan, conflict);
   }

@@ -7,16 +7,21 @@ import dev.signalbox.core.run.Basis;
 import dev.signalbox.core.run.Carryover;
 import dev.signalbox.core.run.Reuse;
 import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.run.StateKey;
 import dev.signalbox.core.run.TaskState;
 import dev.signalbox.core.run.Teardowns;
+import dev.signalbox.core.warning.Warning;
+import dev.signalbox.core.warning.WarningCode;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -27,7 +32,7 @@ final class RetryWarnings {
   private final RetryFamily family;
   private final Run base;
   private final RetryPlanner.Trial trial;
-  private final List<String> warnings = new ArrayList<>();
+  private final List<Warning> warnings = new ArrayList<>();
 
   RetryWarnings(RetryFamily family, Run base, RetryPlanner.Trial trial) {
     this.family = family;
@@ -35,37 +40,43 @@ final class RetryWarnings {
     this.trial = trial;
   }
 
-  List<String> all() {
-    return warnings.stream().map(Bounds::message).toList();
+  List<Warning> all() {
+    return warnings.stream().map(each -> each.withText(Bounds.message(each.text()))).toList();
   }
 
   void ofOtherRetries(List<Run> unknown) {
     if (!base.id().equals(family.retried().id())) {
       int version = base.submission().origin().version();
       warnings.add(
-          "this continues %s, an unfinished retry of %s%s"
-              .formatted(
-                  base.id(),
-                  family.retried().id(),
-                  version > trial.run().submission().origin().version()
-                      ? ", but with an older version of the job than "
-                          + version
-                          + "; consider --latest"
-                      : ""));
+          WarningCode.RETRY_OTHER_PLAN.of(
+              "this continues %s, an unfinished retry of %s%s"
+                  .formatted(
+                      base.id(),
+                      family.retried().id(),
+                      version > trial.run().submission().origin().version()
+                          ? ", but with an older version of the job than "
+                              + version
+                              + "; consider --latest"
+                          : "")));
     }
     List<String> finished = new ArrayList<>();
     List<String> unfinished = new ArrayList<>();
     unknown.forEach(
         run -> (RetryFamily.isComplete(run) ? finished : unfinished).add(run.id().toString()));
-    add("this repeats work that other retries have already finished", finished);
     add(
+        WarningCode.RETRY_REPEATED_WORK,
+        "this repeats work that other retries have already finished",
+        finished);
+    add(
+        WarningCode.RETRY_REPEATED_WORK,
         "the results of these other retries are not used, so their work may be repeated",
         unfinished);
   }
 
   void ofResults(Map<String, Reuse.Result> results) {
-    warnings.addAll(trial.redefinitions());
+    trial.redefinitions().forEach(text -> warnings.add(WarningCode.RETRY_OTHER_PLAN.of(text)));
     add(
+        WarningCode.RETRY_STALE_RESULT,
         "reused although their set-up runs again, so whatever they put into its resource is missing",
         trial.beforeTeardown());
     for (Basis.Aspect aspect : Basis.Aspect.values()) {
@@ -76,11 +87,43 @@ final class RetryWarnings {
               names.add(name);
             }
           });
-      add("reused although " + subject(aspect) + " changed", names);
+      add(WarningCode.RETRY_STALE_RESULT, "reused although " + subject(aspect) + " changed", names);
     }
     add(
+        WarningCode.RETRY_STALE_RESULT,
         "skipped now, but the effects of an earlier success remain",
         names(trial.dropped().stream()));
+  }
+
+  /**
+   * The warnings of the reused tasks, whose hazards are still in the data. A warning that counts
+   * others may stand for reused tasks too.
+   */
+  static List<Warning> ofReused(List<Run> earlier, Map<String, Reuse.Result> results) {
+    Set<RunId> sources = new TreeSet<>();
+    results.values().stream().flatMap(each -> Stream.ofNullable(each.run())).forEach(sources::add);
+    List<Warning> kept = new ArrayList<>();
+    for (Run run : earlier) {
+      for (Warning warning : RunMetadata.warnings(run)) {
+        Reuse.Result result = results.get(warning.task());
+        boolean reused = result != null && writerOf(run, warning.task()).equals(result.run());
+        if (!warning.task().isEmpty()
+            && (reused || (warning.more() > 0 && sources.contains(run.id())))
+            && !kept.contains(warning)) {
+          kept.add(warning);
+        }
+      }
+    }
+    return kept;
+  }
+
+  /** The run that has produced the task's result: this one, or the one that it has reused. */
+  private static RunId writerOf(Run run, String task) {
+    return Optional.of(run.spec().indexOf(task))
+        .filter(index -> index >= 0 && run.task(index).attempts().isEmpty())
+        .flatMap(index -> Reuse.resultOf(run, index))
+        .map(Reuse.Result::run)
+        .orElse(run.id());
   }
 
   private String subject(Basis.Aspect aspect) {
@@ -96,12 +139,16 @@ final class RetryWarnings {
 
   void ofAppends(List<String> repeated) {
     add(
+        WarningCode.RETRY_REPEATED_APPEND,
         "these appends may have committed before; they run again because the task, a parameter or an upstream task changes, which can double rows",
         repeated);
   }
 
   void ofCommittedAppends(List<String> repeated) {
-    add("these appends have succeeded before and run again, which can double rows", repeated);
+    add(
+        WarningCode.RETRY_REPEATED_APPEND,
+        "these appends have succeeded before and run again, which can double rows",
+        repeated);
   }
 
   void ofState(Map<String, Carryover.Start> starts, List<String> overtaken, List<String> held) {
@@ -126,11 +173,12 @@ final class RetryWarnings {
       byText.computeIfAbsent(text, _ -> new ArrayList<>()).add(shape.taskSpec(task).name());
     }
     byText.remove("");
-    byText.forEach(this::add);
+    byText.forEach((text, names) -> add(WarningCode.RETRY_TASK_STATE, text, names));
   }
 
   void ofSetState(Set<String> recorded, Map<String, Carryover.Start> starts) {
     add(
+        WarningCode.RETRY_TASK_STATE,
         "these tasks start from the state that a user has set or cleared, not from their earlier state",
         names(
             runningWithState()
@@ -147,7 +195,7 @@ final class RetryWarnings {
   }
 
   /** The warnings for a run of selected tasks that reuses nothing from an earlier run. */
-  static List<String> ofSelection(RetryPlanner.Trial trial) {
+  static List<Warning> ofSelection(RetryPlanner.Trial trial) {
     Run shape = trial.run();
     List<String> names =
         StateStarts.statefulTasks(shape)
@@ -157,8 +205,9 @@ final class RetryWarnings {
     return names.isEmpty()
         ? List.of()
         : List.of(
-            "these tasks store their state, but the tasks after them do not run, and will miss that data: "
-                + listed(names));
+            WarningCode.RETRY_TASK_STATE.of(
+                "these tasks store their state, but the tasks after them do not run, and will miss that data: "
+                    + listed(names)));
   }
 
   void ofResources() {
@@ -169,11 +218,13 @@ final class RetryWarnings {
       open.keySet().removeAll(released);
       if (!open.isEmpty()) {
         warnings.add(
-            "this does not release the resources of %s; to do that, run: signalbox retry %1$s --task %s"
-                .formatted(run.id(), String.join(" --task ", Teardowns.names(open))));
+            WarningCode.RETRY_UNRELEASED.of(
+                "this does not release the resources of %s; to do that, run: signalbox retry %1$s --task %s"
+                    .formatted(run.id(), String.join(" --task ", Teardowns.names(open)))));
       }
     }
     add(
+        WarningCode.RETRY_UNRELEASED,
         "these teardowns use the run's id, which is not that of the run that created their resources",
         names(trial.running().stream().filter(this::releasesByRunId)));
   }
@@ -191,9 +242,9 @@ final class RetryWarnings {
     return tasks.mapToObj(task -> trial.run().taskSpec(task).name()).toList();
   }
 
-  private void add(String text, List<String> names) {
+  private void add(WarningCode code, String text, List<String> names) {
     if (!names.isEmpty()) {
-      warnings.add(text + ": " + listed(names));
+      warnings.add(code.of(text + ": " + listed(names)));
     }
   }
 

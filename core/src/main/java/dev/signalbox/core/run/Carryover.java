@@ -3,12 +3,17 @@ package dev.signalbox.core.run;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.value.Values;
+import dev.signalbox.core.warning.Warning;
+import dev.signalbox.core.warning.WarningCode;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Stream;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param overtaken the keys of stored values that an unrelated run has changed since the original
  *     run. The retry updates one only if it has read the current values
  * @param held the keys of stored values that the retry never updates
- * @param warnings how the retry differs from a clean run, for users
+ * @param raised the run's warnings, which every kind of run stores here
  */
 public record Carryover(
     @Nullable RunId base,
@@ -29,7 +34,7 @@ public record Carryover(
     Map<String, Start> states,
     List<String> overtaken,
     List<String> held,
-    List<String> warnings) {
+    List<Warning> raised) {
   public static final Carryover NONE = onlyWarnings(List.of());
 
   /**
@@ -45,16 +50,55 @@ public record Carryover(
     states = Collections.unmodifiableMap(new TreeMap<>(states));
     overtaken = List.copyOf(overtaken);
     held = List.copyOf(held);
-    warnings = List.copyOf(warnings);
+    raised = List.copyOf(raised);
   }
 
-  public static Carryover onlyWarnings(List<String> warnings) {
+  public static Carryover onlyWarnings(List<Warning> warnings) {
     return new Carryover(null, List.of(), Map.of(), List.of(), List.of(), warnings);
   }
 
-  public Carryover withWarning(String text) {
-    List<String> all = Stream.concat(warnings.stream(), Stream.of(text)).distinct().toList();
-    return new Carryover(base, runs, states, overtaken, held, all);
+  /** Warnings are compared without their codes, which older feature levels do not store. */
+  public Carryover withWarning(Warning warning) {
+    Set<String> seen = new TreeSet<>();
+    List<Warning> all = new ArrayList<>(raised);
+    all.add(warning);
+    return with(all.stream().filter(each -> seen.add(each.describe())).toList());
+  }
+
+  Carryover with(List<Warning> warnings) {
+    return new Carryover(base, runs, states, overtaken, held, warnings);
+  }
+
+  /** The warnings as texts. */
+  public List<String> warnings() {
+    return raised.stream().map(Warning::describe).toList();
+  }
+
+  public List<Warning> ofWholeRun() {
+    return raised.stream().filter(each -> each.task().isEmpty()).toList();
+  }
+
+  /** What {@link #write} leaves out of the warnings, a line for each; empty if there is nothing. */
+  String codes() {
+    return raised.stream().allMatch(each -> each.code().equals(WarningCode.RUN_UNCODED.id()))
+        ? ""
+        : raised.stream()
+            .map(each -> each.code() + " " + each.more() + " " + each.task())
+            .collect(Collectors.joining("\n"));
+  }
+
+  Carryover withCodes(String codes) {
+    List<String> lines = codes.lines().toList();
+    List<Warning> coded = new ArrayList<>();
+    for (int i = 0; i < raised.size(); i++) {
+      String text = raised.get(i).text();
+      String[] parts = i < lines.size() ? lines.get(i).split(" ", 3) : new String[0];
+      coded.add(
+          parts.length == 3
+              ? new Warning(parts[0], parts[2], text, Integer.parseInt(parts[1]))
+              : WarningCode.RUN_UNCODED.of(text));
+    }
+    return with(coded);
   }
 
   /** The earlier stored values that a retried task reads instead of the latest ones. */
@@ -69,14 +113,14 @@ public record Carryover(
 
   /** The approximate size in memory. */
   long bytes() {
-    return warnings.stream().mapToLong(String::length).sum()
+    return raised.stream().mapToLong(each -> each.text().length() + each.task().length()).sum()
         + states.values().stream().mapToLong(each -> 2 * Tasks.bytes(each.first())).sum();
   }
 
   void write(ByteWriter out) {
     out.varint(base == null ? 0 : base.value()).list(runs, (run, to) -> to.varint(run.value()));
     out.strings(overtaken, overtaken.size()).strings(held, held.size());
-    out.strings(warnings, warnings.size()).varint(states.size());
+    out.strings(raised.stream().map(Warning::text).toList(), raised.size()).varint(states.size());
     states.forEach(
         (slot, start) -> {
           Values next = start.next();
@@ -92,7 +136,7 @@ public record Carryover(
     List<RunId> runs = in.list(from -> new RunId(from.varint()));
     List<String> overtaken = in.strings();
     List<String> held = in.strings();
-    List<String> warnings = in.strings();
+    List<Warning> warnings = in.strings().stream().map(WarningCode.RUN_UNCODED::of).toList();
     Map<String, Start> states = new TreeMap<>();
     for (int count = in.count(in.remaining()); count > 0; count--) {
       states.put(

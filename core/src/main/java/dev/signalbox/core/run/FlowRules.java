@@ -31,6 +31,16 @@ public class FlowRules {
     return run.attemptsTotal() <= Bounds.WHOLE_MESSAGES_MAX ? outcome : outcome.brief();
   }
 
+  /** What the state keeps of a run's details. */
+  public RunDetails stored(RunDetails details) {
+    return details;
+  }
+
+  /** Whether the warnings of attempts become part of their run. */
+  public boolean recordsWarnings() {
+    return true;
+  }
+
   /** Whether the failed attempt may have done its work, which a retry would repeat. */
   public boolean forbidsRetry(TaskSpec task, Outcome outcome) {
     return ErrorCode.STATE_BUDGET_FULL.isCodeOf(outcome.message())

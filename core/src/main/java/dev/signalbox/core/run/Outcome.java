@@ -4,6 +4,8 @@ import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Blob;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.value.Values;
+import dev.signalbox.core.warning.Warning;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +28,8 @@ public record Outcome(
     Values values,
     @Nullable Blob artifacts,
     long outputBytes,
-    Usage usage) {
+    Usage usage,
+    List<Warning> warnings) {
   /**
    * The maximum size of one attempt's task outputs, as the attempt wrote them. It fits a log entry.
    */
@@ -40,20 +43,21 @@ public record Outcome(
       throw new IllegalArgumentException("an outcome is terminal, not " + state);
     }
     message = Bounds.message(message);
+    warnings = List.copyOf(warnings);
   }
 
   public Outcome(AttemptState state, int exitCode, int signal, String message) {
-    this(state, exitCode, signal, message, false, Values.NONE, null, 0, Usage.NONE);
+    this(state, exitCode, signal, message, false, Values.NONE, null, 0, Usage.NONE, List.of());
   }
 
   public Outcome silently() {
     return new Outcome(
-        state, exitCode, signal, message, true, values, artifacts, outputBytes, usage);
+        state, exitCode, signal, message, true, values, artifacts, outputBytes, usage, warnings);
   }
 
   public Outcome with(Values outputs) {
     return new Outcome(
-        state, exitCode, signal, message, silent, outputs, artifacts, outputBytes, usage);
+        state, exitCode, signal, message, silent, outputs, artifacts, outputBytes, usage, warnings);
   }
 
   /** Returns a copy with task outputs given in their stored form, such as plain strings. */
@@ -62,17 +66,18 @@ public record Outcome(
   }
 
   public Outcome withOutputBytes(long bytes) {
-    return new Outcome(state, exitCode, signal, message, silent, values, artifacts, bytes, usage);
+    return new Outcome(
+        state, exitCode, signal, message, silent, values, artifacts, bytes, usage, warnings);
   }
 
   public Outcome withUsage(Usage other) {
     return new Outcome(
-        state, exitCode, signal, message, silent, values, artifacts, outputBytes, other);
+        state, exitCode, signal, message, silent, values, artifacts, outputBytes, other, warnings);
   }
 
   public Outcome withArtifacts(Blob archive) {
     return new Outcome(
-        state, exitCode, signal, message, silent, values, archive, outputBytes, usage);
+        state, exitCode, signal, message, silent, values, archive, outputBytes, usage, warnings);
   }
 
   /** Appends the program's error to the message. An error with a Signalbox code replaces it. */
@@ -87,7 +92,21 @@ public record Outcome(
 
   public Outcome withMessage(String text) {
     return new Outcome(
-        state, exitCode, signal, text, silent, values, artifacts, outputBytes, usage);
+        state, exitCode, signal, text, silent, values, artifacts, outputBytes, usage, warnings);
+  }
+
+  public Outcome withWarnings(List<Warning> others) {
+    return new Outcome(
+        state, exitCode, signal, message, silent, values, artifacts, outputBytes, usage, others);
+  }
+
+  public Outcome withWarning(Warning warning) {
+    return withWarnings(warning.withText(Bounds.message(warning.text())).addTo(warnings));
+  }
+
+  /** Adds a warning that the attempt's message shows too. */
+  public Outcome withNote(Warning warning) {
+    return withNote("warning: " + warning.text()).withWarning(warning);
   }
 
   public Outcome brief() {

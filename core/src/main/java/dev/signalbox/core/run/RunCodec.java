@@ -15,6 +15,7 @@ import dev.signalbox.core.job.SpecCodec;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.value.TimeZoneRules;
 import dev.signalbox.core.value.Values;
+import dev.signalbox.core.warning.Warning;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.ArrayList;
@@ -53,6 +54,7 @@ public final class RunCodec {
   private static final TaggedFields.Field OUTPUT_BYTES = ATTEMPT_FIELDS.field(2, Feature.QUOTAS);
   private static final TaggedFields.Field USAGE = ATTEMPT_FIELDS.field(3, Feature.RESOURCES);
   private static final TaggedFields.Field GPUS = ATTEMPT_FIELDS.field(4, Feature.RESOURCES);
+  private static final TaggedFields.Field WARNINGS = ATTEMPT_FIELDS.field(5, Feature.WARNINGS);
 
   private static final TaggedFields.Schema ORIGIN_FIELDS = new TaggedFields.Schema();
 
@@ -261,17 +263,19 @@ public final class RunCodec {
         (flags & HAS_NOTE) == 0
             ? new Origin(version, retried, backfill)
             : new Origin(version, retried, backfill, in.oneOf(Origin.Scope.values()), in.string());
+    Map<String, String> stored = fields.get(DETAILS).map(ByteReader::map).orElse(Map.of());
+    String codes = stored.getOrDefault(RunDetails.WARNING_CODES, "");
     RunDetails details =
-        RunDetails.decode(
-            fields.get(DETAILS).map(ByteReader::map).orElse(Map.of()),
-            fields.get(ZONE).map(TimeZoneRules::read).orElse(null));
+        RunDetails.decode(stored, fields.get(ZONE).map(TimeZoneRules::read).orElse(null));
     return origin
         .withImpliedWindow(fields.get(IMPLIED_WINDOW).isPresent())
         .withReuse(fields.get(REUSE).map(Reuse::read).orElse(null))
         .withDetails(
             fields
                 .get(CARRYOVER)
-                .map(value -> details.with(all -> all.carryover = Carryover.read(value)))
+                .map(
+                    value ->
+                        details.with(all -> all.carryover = Carryover.read(value).withCodes(codes)))
                 .orElse(details))
         .withOwnAssets(fields.get(OWN_ASSETS).isPresent())
         .withStartedBy(fields.get(STARTED_BY).map(ByteReader::string).orElse(""));
@@ -315,7 +319,7 @@ public final class RunCodec {
     out.u8(task.state().ordinal()).string(task.message()).varint(task.notBeforeMs());
     out.varint(task.attempts().size());
     for (Attempt a : task.attempts()) {
-      writeAttemptFields(a.artifacts(), a.outputBytes(), a.gpus(), a.usage(), out);
+      attemptFields(a.artifacts(), a.outputBytes(), a.gpus(), a.usage()).write(out);
       out.varint(a.number()).varint(a.ordinal()).string(a.worker().value()).varint(a.fence());
       out.u8(a.state().ordinal()).u8(a.stop().ordinal());
       out.varint(a.assignedMs()).varint(a.startedMs()).varint(a.endedMs());
@@ -407,7 +411,12 @@ public final class RunCodec {
   }
 
   public static void writeOutcome(Outcome outcome, ByteWriter out) {
-    writeAttemptFields(outcome.artifacts(), outcome.outputBytes(), 0, outcome.usage(), out);
+    TaggedFields fields =
+        attemptFields(outcome.artifacts(), outcome.outputBytes(), 0, outcome.usage());
+    if (!outcome.warnings().isEmpty()) {
+      fields.put(WARNINGS, value -> value.list(outcome.warnings(), Warning::write));
+    }
+    fields.write(out);
     out.u8(outcome.state().ordinal()).zigzag(outcome.exitCode());
     out.varint(signal(outcome.signal(), outcome.silent(), outcome.values()));
     out.string(outcome.message());
@@ -428,11 +437,12 @@ public final class RunCodec {
         readValues(signal, in),
         fields.get(ARTIFACTS).map(Blob::read).orElse(null),
         fields.get(OUTPUT_BYTES).map(ByteReader::varint).orElse(0L),
-        fields.get(USAGE).map(Usage::read).orElse(Usage.NONE));
+        fields.get(USAGE).map(Usage::read).orElse(Usage.NONE),
+        fields.get(WARNINGS).map(value -> value.list(Warning::read)).orElse(List.of()));
   }
 
-  private static void writeAttemptFields(
-      @Nullable Blob artifacts, long outputBytes, long gpus, Usage usage, ByteWriter out) {
+  private static TaggedFields attemptFields(
+      @Nullable Blob artifacts, long outputBytes, long gpus, Usage usage) {
     TaggedFields fields = new TaggedFields();
     if (!usage.equals(Usage.NONE)) {
       fields.put(USAGE, usage::write);
@@ -446,7 +456,7 @@ public final class RunCodec {
     if (outputBytes > 0) {
       fields.put(OUTPUT_BYTES, value -> value.varint(outputBytes));
     }
-    fields.write(out);
+    return fields;
   }
 
   private static int signal(int signal, boolean silent, Values values) {

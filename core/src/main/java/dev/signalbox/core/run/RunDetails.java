@@ -44,6 +44,9 @@ public record RunDetails(
     String traceparent) {
   public static final RunDetails NONE = new Builder().build();
 
+  /** Older servers ignore this key, and {@link FlowRules#stored} keeps it out of their state. */
+  static final String WARNING_CODES = "warning.codes";
+
   private static final String APPEND = "copy:";
   private static final String DELEGATED_PARAM = "dataset.param:";
   private static final String AWAITING_RUN = "awaiting.run";
@@ -68,6 +71,12 @@ public record RunDetails(
 
   public RunDetails {
     appends = Bounds.copy(appends);
+  }
+
+  public RunDetails withoutWarningCodes() {
+    return carryover.raised().isEmpty()
+        ? this
+        : with(details -> details.carryover = carryover.withCodes(""));
   }
 
   RunDetails with(Consumer<Builder> change) {
@@ -124,6 +133,9 @@ public record RunDetails(
     }
     appends.forEach((task, run) -> map.put(APPEND + task, run));
     inputs.encode(map);
+    if (!carryover.codes().isEmpty()) {
+      map.put(WARNING_CODES, carryover.codes());
+    }
     if (!traceparent.isEmpty()) {
       map.put(TraceContext.HEADER, traceparent);
     }

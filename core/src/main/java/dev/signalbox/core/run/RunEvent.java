@@ -53,6 +53,9 @@ public sealed interface RunEvent {
    */
   record StateRead(RunId run, int task, Values values, boolean first) implements RunEvent {}
 
+  /** The attempt that is about to end has added warnings to the run's details. */
+  record TaskWarned(RunId run, int task, RunDetails details) implements RunEvent {}
+
   record ChildrenChanged(RunId run, int task, List<ChildTask> children) implements RunEvent {}
 
   record AttemptAssigned(RunId run, int task, WorkerId worker, long fence, long timeMs, long gpus)

@@ -24,6 +24,7 @@ public final class RunEvolution {
       case RunEvent.TaskDue e -> e.task();
       case RunEvent.StateRead e -> e.task();
       case RunEvent.ChildrenChanged e -> e.task();
+      case RunEvent.TaskWarned e -> e.task();
       case RunEvent.TaskEnded e -> e.task();
       case RunEvent.AttemptAssigned e -> e.task();
       case RunEvent.AttemptWaiting e -> e.task();
@@ -38,6 +39,7 @@ public final class RunEvolution {
       case RunEvent.RunSubmitted e -> e.submitted();
       case RunEvent.RunStarted e -> run.started(e.timeMs());
       case RunEvent.InputsRead e -> run.with(e.details());
+      case RunEvent.TaskWarned e -> run.with(e.details());
       case RunEvent.StopRequested e -> run.stopping(e.cause(), e.message());
       case RunEvent.RunLate e -> run.waiting(e.message());
       case RunEvent.RunEnded e -> run.ended(e.state(), e.message(), e.timeMs());

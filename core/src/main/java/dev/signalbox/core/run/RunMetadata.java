@@ -14,6 +14,8 @@ import dev.signalbox.core.value.TimeZoneRules;
 import dev.signalbox.core.value.TypedValue;
 import dev.signalbox.core.value.ValueType;
 import dev.signalbox.core.value.Values;
+import dev.signalbox.core.warning.Warning;
+import dev.signalbox.core.warning.WarningCode;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;
@@ -62,8 +64,8 @@ public final class RunMetadata {
         .orElse(run);
   }
 
-  public static String releaseWarning(String wait) {
-    return "started without waiting for " + wait;
+  public static Warning releaseWarning(String wait) {
+    return WarningCode.DATASET_NOT_READY.of("started without waiting for " + wait);
   }
 
   /** Makes the run's success update the datasets of the task that starts it. */
@@ -134,8 +136,22 @@ public final class RunMetadata {
     return with(run, details -> details.inputs = inputs);
   }
 
-  public static Submission warned(Submission run, String warning) {
+  public static Submission warned(Submission run, Warning warning) {
     return withCarryover(run, run.origin().details().carryover().withWarning(warning));
+  }
+
+  /** Adds warnings of tasks, which are only counted past the limits of {@link Warning#addTo}. */
+  public static Submission warnedByTasks(Submission run, List<Warning> warnings) {
+    Carryover before = run.origin().details().carryover();
+    List<Warning> all = before.raised();
+    for (Warning warning : warnings) {
+      all = warning.addTo(all);
+    }
+    return withCarryover(run, before.with(all));
+  }
+
+  public static List<Warning> warnings(Run run) {
+    return of(run).carryover().raised();
   }
 
   /** Lets a backfill run's dataset updates trigger downstream jobs. */

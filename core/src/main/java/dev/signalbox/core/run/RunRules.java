@@ -180,6 +180,7 @@ public final class RunRules {
         new AttemptRules(run, task, nowMs, context)
             .recorded(reported)
             .withOutputBytes(reported.outputBytes());
+    warn(task, outcome);
     Outcome stored = context.rules().flow().stored(run, outcome);
     emit(new RunEvent.AttemptEnded(run.id(), task, stored, nowMs));
     switch (new AttemptRules(run, task, nowMs, context).after(outcome, random)) {
@@ -193,6 +194,21 @@ public final class RunRules {
         settle(List.of(task));
         finishIfDone();
       }
+    }
+  }
+
+  /** A failed attempt's warnings stay in its log, because its work is repeated or reported. */
+  private void warn(int task, Outcome outcome) {
+    TaskSpec spec = run.taskSpec(task);
+    if (!outcome.warnings().isEmpty()
+        && context.rules().flow().recordsWarnings()
+        && (outcome.state() == AttemptState.SUCCEEDED
+            || spec.get(TaskOption.EXIT_CODES).skip().contains(outcome.exitCode()))) {
+      Submission warned =
+          RunMetadata.warnedByTasks(
+              run.submission(),
+              outcome.warnings().stream().map(each -> each.in(spec.name())).toList());
+      emit(new RunEvent.TaskWarned(run.id(), task, warned.origin().details()));
     }
   }
 

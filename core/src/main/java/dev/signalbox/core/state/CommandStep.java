@@ -33,6 +33,7 @@ import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunContext;
+import dev.signalbox.core.run.RunDetails;
 import dev.signalbox.core.run.RunEvent;
 import dev.signalbox.core.run.RunEvolution;
 import dev.signalbox.core.run.RunId;
@@ -116,7 +117,11 @@ final class CommandStep implements Step<State> {
   }
 
   @Override
-  public Run emit(RunEvent event) {
+  public Run emit(RunEvent given) {
+    RunEvent event =
+        given instanceof RunEvent.InputsRead(RunId id, RunDetails details)
+            ? new RunEvent.InputsRead(id, state.rules().flow().stored(details))
+            : given;
     events.add(new Event.OfRun(event));
     int tasksBefore =
         event instanceof RunEvent.TasksExpanded
@@ -315,6 +320,10 @@ final class CommandStep implements Step<State> {
         ScheduleDecisions.withZone(
                 state, ScheduleDecisions.withLatest(state, RunStarts.prepare(state, submission)))
             .withVariables(variables);
+    RunDetails details = state.rules().flow().stored(whole.origin().details());
+    if (!details.equals(whole.origin().details())) {
+      whole = whole.withOrigin(whole.origin().withDetails(details));
+    }
     Run run = Run.submitted(id, whole, state.index(), state.clockMs());
     DefaultEngines engines = state.readyQueues().engines();
     if (engines.appliesTo(run.spec().queue())) {

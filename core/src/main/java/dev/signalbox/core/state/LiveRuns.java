@@ -96,7 +96,7 @@ final class LiveRuns {
       charge(after, RunSize.growth(before, after), 0);
     } else if (event instanceof RunEvent.RequestsChanged) {
       charge(after, RunSize.of(after) - RunSize.of(before), 0);
-    } else if (event instanceof RunEvent.InputsRead) {
+    } else if (event instanceof RunEvent.InputsRead || event instanceof RunEvent.TaskWarned) {
       charge(after, RunSize.of(after.submission()) - RunSize.of(before.submission()), 0);
     } else if (task != RunEvolution.WHOLE_RUN) {
       charge(after, RunSize.of(after.task(task)) - RunSize.of(before.task(task)), 0);

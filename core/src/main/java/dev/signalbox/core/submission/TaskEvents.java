@@ -25,6 +25,7 @@ import dev.signalbox.core.run.TaskDatasets;
 import dev.signalbox.core.text.JsonArray;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.core.value.Values;
+import dev.signalbox.core.warning.WarningCode;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -106,9 +107,10 @@ public final class TaskEvents {
     return collisions.isEmpty()
         ? reported
         : reported.withNote(
-            "warning: events dropped because another task has sent the same id: "
-                + describe(collisions)
-                + "; if they are different events, add \"version: 2\", or set \"own-event-ids\"");
+            WarningCode.EVENT_DROPPED.of(
+                "events dropped because another task has sent the same id: "
+                    + describe(collisions)
+                    + "; if they are different events, add \"version: 2\", or set \"own-event-ids\""));
   }
 
   private static String describe(List<TaskEvent> events) {

@@ -17,6 +17,7 @@ import dev.signalbox.core.run.StateKey;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.core.value.TypedValue;
 import dev.signalbox.core.value.Values;
+import dev.signalbox.core.warning.WarningCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -70,7 +71,8 @@ public final class TaskStateDecisions {
     }
     if (WorkingCopies.hasLostBackfill(state, run, task)) {
       return outcome.withNote(
-          "warning: the backfill has ended, so the task read the job's state, and may have repeated the backfill's work");
+          WarningCode.STATE_BACKFILL.of(
+              "the backfill has ended, so the task read the job's state, and may have repeated the backfill's work"));
     }
     Values result = changes.getFirst().values();
     Values start =
@@ -79,7 +81,8 @@ public final class TaskStateDecisions {
         && state.rules().flow().warnsOfBackfillState()
         && WorkingCopies.goesBack(result, start)) {
       return outcome.withNote(
-          "warning: a backfill does not store the task's state, so the next run may load the same rows again; set backfill-state: true");
+          WarningCode.STATE_BACKFILL.of(
+              "a backfill does not store the task's state, so the next run may load the same rows again; set backfill-state: true"));
     }
     return state
         .taskStates()

@@ -140,6 +140,7 @@ final class StateText {
       case RunEvent.TasksExpanded e -> "TasksMade(" + e.spec().tasks().size() + ")";
       case RunEvent.TaskReady e -> "TaskReady(" + e.task() + after(e.notBeforeMs()) + ")";
       case RunEvent.ChildrenChanged e -> "ChildrenChanged(" + e.task() + ")";
+      case RunEvent.TaskWarned e -> "TaskWarned(" + e.task() + ")";
       case RunEvent.InputsRead _ -> "InputsRead";
       case RunEvent.RequestsChanged _ -> "RequestsChanged";
       case RunEvent.StateRead e -> "StateRead(" + e.task() + ")";

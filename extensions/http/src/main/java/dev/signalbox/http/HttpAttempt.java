@@ -4,6 +4,7 @@ import dev.signalbox.core.access.Connection;
 import dev.signalbox.core.job.FileKind;
 import dev.signalbox.core.text.JsonArray;
 import dev.signalbox.core.text.Quoting;
+import dev.signalbox.core.warning.WarningCode;
 import dev.signalbox.spi.connection.DirectoryStore;
 import dev.signalbox.spi.net.CallFailure;
 import dev.signalbox.spi.net.HttpCalls;
@@ -142,7 +143,9 @@ final class HttpAttempt {
                 : "");
       }
     } else if (!HttpTask.PAGES.isIn(context.settings()) && Pages.nextLink(response).isPresent()) {
-      context.log().println("Warning: this is only the first page; add pages: {link: header}");
+      context.note(
+          WarningCode.HTTP_MORE_PAGES.prefix()
+              + "this is only the first page; add pages: {link: header}");
     }
     return response;
   }
@@ -184,7 +187,7 @@ final class HttpAttempt {
             url,
             new Pages.Layout(
                 context.map(HttpTask.PAGES), context.text(HttpTask.ITEMS).orElse(""), lines),
-            context.log());
+            context);
     var _ = save(pages);
     context.log().println("Items: " + pages.items() + ", pages: " + pages.pages());
     context.set(HttpTask.COUNT, pages.items());

@@ -3,12 +3,13 @@ package dev.signalbox.http;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.signalbox.core.codec.Hashes;
 import dev.signalbox.core.text.Quoting;
+import dev.signalbox.core.warning.WarningCode;
 import dev.signalbox.spi.net.CallFailure;
 import dev.signalbox.spi.net.Urls;
+import dev.signalbox.spi.task.TaskContext;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.PrintStream;
 import java.net.URI;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
@@ -41,7 +42,7 @@ final class Pages extends InputStream {
 
   private final Requests requests;
   private final Layout layout;
-  private final PrintStream log;
+  private final TaskContext context;
   private final Set<String> seen = new HashSet<>();
   private Optional<URI> next;
   private InputStream page = InputStream.nullInputStream();
@@ -51,10 +52,10 @@ final class Pages extends InputStream {
   private int pages;
   private long items;
 
-  Pages(Requests requests, URI url, Layout layout, PrintStream log) {
+  Pages(Requests requests, URI url, Layout layout, TaskContext context) {
     this.requests = requests;
     this.layout = layout;
-    this.log = log;
+    this.context = context;
     next = Optional.of(url);
   }
 
@@ -140,7 +141,7 @@ final class Pages extends InputStream {
     last = body;
     JsonNode list = response.statusCode() == 204 ? body.root() : body.require(layout.items);
     if (!list.isArray() && response.statusCode() != 204) {
-      log.println(body.root());
+      context.log().println(body.root());
       throw new IOException(
           (pages > 1
                   ? "unlike the first page, it has no list; "
@@ -212,8 +213,9 @@ final class Pages extends InputStream {
                 + Quoting.quote(meant.get())
                 + "?");
       }
-      log.println(
-          "Warning: the first page has no field "
+      context.note(
+          WarningCode.HTTP_MORE_PAGES.prefix()
+              + "the first page has no field "
               + Quoting.quote(path)
               + ", so it counts as the only page; "
               + body.shape());

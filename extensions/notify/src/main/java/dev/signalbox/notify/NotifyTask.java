@@ -118,7 +118,7 @@ public final class NotifyTask implements TaskType {
                   + " has the kind "
                   + connection.kind());
         }
-        webhook.send(connection, notice, context.log()::println);
+        webhook.send(connection, notice, context::note);
       }
       default ->
           throw new IOException(

@@ -2,6 +2,7 @@ package dev.signalbox.notify;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.signalbox.core.access.Connection;
+import dev.signalbox.core.warning.WarningCode;
 import dev.signalbox.spi.connection.ConnectionOption;
 import dev.signalbox.spi.connection.ConnectionType;
 import dev.signalbox.spi.net.CallFailure;
@@ -48,7 +49,10 @@ public abstract sealed class WebhookConnection implements ConnectionType {
     }
     if (!notice.equals(whole)) {
       log.accept(
-          "Warning: the message is too long for " + connection.kind() + ", and was shortened.");
+          WarningCode.NOTIFY_SHORTENED.prefix()
+              + "the message is too long for "
+              + connection.kind()
+              + ", and was shortened.");
     }
     byte[] body = json(body(notice).orElseThrow());
     var request =

@@ -2,6 +2,7 @@ package dev.signalbox.tabular;
 
 import dev.signalbox.core.job.LoadOptions;
 import dev.signalbox.core.text.Quoting;
+import dev.signalbox.core.warning.WarningCode;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -44,7 +45,7 @@ record ColumnChoice(List<String> names, List<Integer> positions, List<String> no
     return new ColumnChoice(
         distinct(positions.stream().map(renamed::get).toList()),
         positions,
-        notes.stream().map(note -> "Warning: " + note + ".").toList());
+        notes.stream().map(note -> WarningCode.LOAD_COLUMN_CHOICE.prefix() + note + ".").toList());
   }
 
   /** The position of a name, in another case if there is no exact match; -1 if it is absent. */

@@ -1,6 +1,7 @@
 package dev.signalbox.tabular;
 
 import dev.signalbox.core.text.Quoting;
+import dev.signalbox.core.warning.WarningCode;
 import dev.signalbox.rows.output.ColumnType;
 import dev.signalbox.rows.output.TypeId;
 import dev.signalbox.rows.output.Value;
@@ -67,14 +68,15 @@ final class ColumnNumbers {
     List<String> notes = new ArrayList<>();
     if (readAsNumber && guess.isUnevenlyPadded()) {
       notes.add(
-          "Warning: "
+          WarningCode.LOAD_NUMBER_FORMAT.prefix()
               + column
               + " is read as numbers, so 1.10 is the same as 1.1. If it has codes, make it text with \"types\".");
     }
     if (readAsNumber && !firstGrouped.isEmpty() && guess.type(false).id() == TypeId.BIGINT) {
       notes.add(
-          "Warning: %s in %s is read as one number. If it is a list, make the column text with \"types\"; otherwise set \"decimal\"."
-              .formatted(Quoting.quote(firstGrouped), column));
+          WarningCode.LOAD_NUMBER_FORMAT.prefix()
+              + "%s in %s is read as one number. If it is a list, make the column text with \"types\"; otherwise set \"decimal\"."
+                  .formatted(Quoting.quote(firstGrouped), column));
     }
     return notes;
   }

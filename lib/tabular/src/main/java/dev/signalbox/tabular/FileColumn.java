@@ -3,6 +3,7 @@ package dev.signalbox.tabular;
 import dev.signalbox.core.job.JobOrigin;
 import dev.signalbox.core.job.LoadOptions;
 import dev.signalbox.core.text.Quoting;
+import dev.signalbox.core.warning.WarningCode;
 import dev.signalbox.rows.output.ColumnType;
 import dev.signalbox.rows.output.JsonText;
 import dev.signalbox.rows.output.TypeId;
@@ -163,8 +164,9 @@ public final class FileColumn {
     }
     if (readAsText && matchedFormat && !firstText.isEmpty()) {
       notes.add(
-          "Warning: %s is text, because %s does not fit the \"date-format\" of its other values."
-              .formatted(column, Quoting.quote(firstText)));
+          WarningCode.LOAD_DATE_FORMAT.prefix()
+              + "%s is text, because %s does not fit the \"date-format\" of its other values."
+                  .formatted(column, Quoting.quote(firstText)));
     } else if (readAsText && !matchedFormat && !aboutDates.isEmpty()) {
       notes.add("The " + column + " " + aboutDates);
     }
@@ -189,7 +191,8 @@ public final class FileColumn {
               ? mergedWarning
               : repeatsMerged
                   ? "Merged numbers such as %s in column %s are repeated in each of their rows. For amounts, set \"merged\" in \"load\" to once."
-                  : "Warning: merged numbers such as %s in column %s are only in the first of their rows. For labels, set \"merged\" in \"load\" to repeat.");
+                  : WarningCode.LOAD_MERGED_CELLS.prefix()
+                      + "merged numbers such as %s in column %s are only in the first of their rows. For labels, set \"merged\" in \"load\" to repeat.");
       return repeatsMerged ? resolve(text, Form.NUMBER) : Form.NULL;
     }
     if (form != Form.NULL && style.isNull(text, form)) {
@@ -201,7 +204,8 @@ public final class FileColumn {
       decide(
           "error " + text,
           text,
-          "Warning: the error %s in column %s is loaded as NULL. If that is expected, list it in \"nulls\" of \"load\".");
+          WarningCode.LOAD_ERROR_CELL.prefix()
+              + "the error %s in column %s is loaded as NULL. If that is expected, list it in \"nulls\" of \"load\".");
       return Form.NULL;
     }
     return form == Form.COVERED ? Form.NULL : form;

@@ -2,6 +2,7 @@ package dev.signalbox.tabular;
 
 import dev.signalbox.core.job.LoadOptions;
 import dev.signalbox.core.text.Quoting;
+import dev.signalbox.core.warning.WarningCode;
 import dev.signalbox.tabular.Line.Form;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -137,12 +138,13 @@ final class Footer implements Lines {
         return false;
       }
       notes.add(
-          "Warning: line %d looks like totals, and is loaded as a row. To leave it out, set \"footer: %d\" in \"load\"."
-              .formatted(
-                  last.number(),
-                  held.stream()
-                      .filter(run -> run.line.number() >= last.number() && run.line.width() > 0)
-                      .count()));
+          WarningCode.LOAD_FOOTER.prefix()
+              + "line %d looks like totals, and is loaded as a row. To leave it out, set \"footer: %d\" in \"load\"."
+                  .formatted(
+                      last.number(),
+                      held.stream()
+                          .filter(run -> run.line.number() >= last.number() && run.line.width() > 0)
+                          .count()));
       return !held.isEmpty();
     }
     if (options.infers()) {
@@ -151,8 +153,9 @@ final class Footer implements Lines {
     Line note = firstNote();
     if (note != null) {
       notes.add(
-          "Warning: line %d looks like a note, and is loaded as a row. To leave it out, set \"footer: %d\" in \"load\"."
-              .formatted(note.number(), filled));
+          WarningCode.LOAD_FOOTER.prefix()
+              + "line %d looks like a note, and is loaded as a row. To leave it out, set \"footer: %d\" in \"load\"."
+                  .formatted(note.number(), filled));
     }
     return !held.isEmpty();
   }
@@ -190,7 +193,8 @@ final class Footer implements Lines {
     if (note != null) {
       notes.add(
           (options.footer() == LoadOptions.FIND_FOOTER
-                  ? "Warning: the lines from %d (%s) look like notes, and are skipped. \"footer\" in \"load\" sets their number."
+                  ? WarningCode.LOAD_FOOTER.prefix()
+                      + "the lines from %d (%s) look like notes, and are skipped. \"footer\" in \"load\" sets their number."
                   : "The lines from %d (%s) are the footer, and are skipped.")
               .formatted(note.number(), Quoting.quote(firstText(note))));
     } else if (!layout.isSpreadsheet() && held.stream().anyMatch(run -> !run.line.isBlank())) {

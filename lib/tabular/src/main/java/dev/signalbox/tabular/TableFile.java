@@ -4,6 +4,7 @@ import dev.signalbox.core.job.FileFormat;
 import dev.signalbox.core.job.JobOrigin;
 import dev.signalbox.core.job.LoadOptions;
 import dev.signalbox.core.text.Quoting;
+import dev.signalbox.core.warning.WarningCode;
 import dev.signalbox.rows.output.ColumnType;
 import dev.signalbox.rows.output.TypeId;
 import dev.signalbox.rows.output.Value;
@@ -228,7 +229,8 @@ public final class TableFile {
     if (!format.dateFormats().isEmpty()
         && characters > 0
         && columns.stream().noneMatch(FileColumn::matchedFormat)) {
-      notes.add("Warning: no value in the file has the \"date-format\".");
+      notes.add(
+          WarningCode.LOAD_DATE_FORMAT.prefix() + "no value in the file has the \"date-format\".");
     }
     if (emptyRows > 0) {
       notes.add(

@@ -1,9 +1,9 @@
 package dev.signalbox.sql.child;
 
 import dev.signalbox.core.error.ErrorCode;
-import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.Check;
 import dev.signalbox.core.job.JobOrigin;
+import dev.signalbox.core.warning.WarningCode;
 import dev.signalbox.rows.sql.OriginWarning;
 import dev.signalbox.rows.sql.SqlBindings;
 import dev.signalbox.rows.sql.SqlOrder;
@@ -90,7 +90,7 @@ final class OrderRunner {
 
   void follow(JobOrigin given) {
     origin = given;
-    var _ = terminal.takeOriginWarnings(); // A failed program of this process may have left some.
+    var _ = terminal.takeWarnings(); // A failed program of this process may have left some.
   }
 
   void storeIn(ModelLocation chosen) {
@@ -100,11 +100,7 @@ final class OrderRunner {
   void finishCopy() throws RejectedException, InterruptedException, IOException {
     output.flush();
     taskOutputs.replace(Objects.requireNonNull(copy).finish(taskOutputs.values()));
-    String warnings = String.join(" ", terminal.takeOriginWarnings()).replace('\n', ' ');
-    if (!warnings.isEmpty()) {
-      taskOutputs.putAll(Map.of(OriginWarning.OUTPUT, Bounds.message(warnings)));
-    }
-    taskOutputs.write();
+    taskOutputs.write(terminal.takeWarnings());
   }
 
   /** Whether all statements appear to be read-only when parsed as DuckDB SQL. */
@@ -226,10 +222,10 @@ final class OrderRunner {
       taskOutputs.putAll(Map.of(Check.COUNT_OUTPUT + i, Long.toString(count)));
       runner.explain(checks.get(i), count);
     }
-    if (copy == null) {
-      taskOutputs.write();
-    }
     warnIfUncommitted(database);
+    if (copy == null) {
+      taskOutputs.write(terminal.takeWarnings());
+    }
   }
 
   /** Rejects DELETE … RETURNING etc.: the source commits first, so a failed copy loses rows. */
@@ -273,7 +269,8 @@ final class OrderRunner {
     try {
       if (database.inTransaction()) {
         terminal.line(
-            "The program ended with an open transaction, which was rolled back. End it with"
+            WarningCode.SQL_OPEN_TRANSACTION.prefix()
+                + "The program ended with an open transaction, which was rolled back. End it with"
                 + " COMMIT.");
       }
     } catch (SQLException e) {

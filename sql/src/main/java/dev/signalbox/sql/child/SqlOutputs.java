@@ -4,6 +4,7 @@ import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.Check;
 import dev.signalbox.core.text.JsonArray;
+import dev.signalbox.core.warning.Warning;
 import dev.signalbox.rows.output.Frame.Column;
 import dev.signalbox.sql.database.RejectedException;
 import java.io.IOException;
@@ -27,6 +28,9 @@ final class SqlOutputs {
    * this many bytes, which even a task in a Kubernetes pod can return.
    */
   private static final int COLUMNS_BYTES_MAX = 2_500;
+
+  /** Further warnings get only their code, so that they fit beside the outputs of a pod. */
+  private static final int WARNING_BYTES_MAX = 1_200;
 
   private final String file;
   private final boolean typed;
@@ -98,13 +102,23 @@ final class SqlOutputs {
     values.putAll(outputs);
   }
 
-  /** Writes the task outputs. Called after the program has succeeded. */
-  void write() throws RejectedException {
-    if (values.isEmpty()) {
+  /** Writes the task outputs and warnings. Called after the program has succeeded. */
+  void write(List<Warning> warnings) throws RejectedException {
+    List<String> lines = new ArrayList<>();
+    int bytes = 0;
+    for (Warning warning : warnings) {
+      bytes += Bounds.bytes(warning.outputLine());
+      String line =
+          (bytes <= WARNING_BYTES_MAX ? warning : warning.withText("see the task's log"))
+              .outputLine();
+      if (!lines.contains(line)) {
+        lines.add(line);
+      }
+    }
+    values.forEach((name, value) -> lines.add(name + "=" + value));
+    if (lines.isEmpty()) {
       return;
     }
-    List<String> lines = new ArrayList<>(values.size());
-    values.forEach((name, value) -> lines.add(name + "=" + value));
     try {
       Files.write(Path.of(file), lines);
     } catch (IOException e) {

@@ -1,6 +1,7 @@
 package dev.signalbox.sql.database;
 
 import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.warning.WarningCode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -65,7 +66,8 @@ public final class DuckDbs {
     }
     if (path.matches("[^;:]*\\?\\w+=.*")) {
       terminal.line(
-          "Warning: \"?\" and the text after it are part of the DuckDB file's name. Settings follow a \";\".");
+          WarningCode.SQL_IGNORED_OPTION.prefix()
+              + "\"?\" and the text after it are part of the DuckDB file's name. Settings follow a \";\".");
     }
     DuckDbFile.of(path).ifPresent(DuckDbFile::createIfMissing);
     return open(

@@ -2,6 +2,7 @@ package dev.signalbox.sql.database;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.signalbox.core.warning.WarningCode;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.sql.SQLException;
@@ -79,7 +80,8 @@ final class PostgresProtocol {
     }
     if (stream.isGssEncrypted()) {
       log.line(
-          "Warning: with GSSAPI encryption, the TimeZone and DateStyle of the role, database and"
+          WarningCode.SQL_IGNORED_OPTION.prefix()
+              + "with GSSAPI encryption, the TimeZone and DateStyle of the role, database and"
               + " server may not apply. Set them in the task's setup, or use TLS");
     }
   }

@@ -3,12 +3,14 @@ package dev.signalbox.sql.database;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.text.ControlCharacters;
-import dev.signalbox.rows.sql.OriginWarning;
+import dev.signalbox.core.warning.LogWarning;
+import dev.signalbox.core.warning.Warning;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -17,20 +19,21 @@ import java.util.Set;
 public final class StderrLog {
   private final PrintStream err;
   private final Secrets secrets;
-  private final Set<String> originWarnings = new LinkedHashSet<>();
+  private final Set<Warning> warnings;
 
   public StderrLog(PrintStream err) {
-    this(err, new Secrets());
+    this(err, new Secrets(), Collections.synchronizedSet(new LinkedHashSet<>()));
   }
 
-  private StderrLog(PrintStream err, Secrets secrets) {
+  private StderrLog(PrintStream err, Secrets secrets, Set<Warning> warnings) {
+    this.warnings = warnings;
     this.err = err;
     this.secrets = secrets;
   }
 
   /** Returns a log that writes to the given stream, in order with its other content. */
   public StderrLog within(OutputStream output) {
-    return new StderrLog(new PrintStream(output, true, StandardCharsets.UTF_8), secrets);
+    return new StderrLog(new PrintStream(output, true, StandardCharsets.UTF_8), secrets, warnings);
   }
 
   /** The process's own stderr, in UTF-8 whatever the locale says. */
@@ -41,9 +44,10 @@ public final class StderrLog {
 
   public void line(String text) {
     // Escape control characters: errors can quote data, and clients print this text as is.
-    String shown = ControlCharacters.escape(secrets.mask(text));
+    String note = ControlCharacters.escape(secrets.mask(text));
+    String shown = LogWarning.shown(note);
     err.println(shown);
-    OriginWarning.in(shown).ifPresent(originWarnings::add);
+    LogWarning.in(note).ifPresent(warnings::add);
     // The supervisor process takes a failed task's message from the last 2 KiB of stderr. Repeat
     // the first line of a long error, so that it falls within that range.
     int newline = shown.indexOf('\n');
@@ -55,10 +59,10 @@ public final class StderrLog {
     }
   }
 
-  /** The {@link OriginWarning}s since the last call. */
-  public List<String> takeOriginWarnings() {
-    List<String> all = List.copyOf(originWarnings);
-    originWarnings.clear();
+  /** The warnings since the last call. */
+  public List<Warning> takeWarnings() {
+    List<Warning> all = List.copyOf(warnings);
+    warnings.clear();
     return all;
   }
 

@@ -1,6 +1,7 @@
 package dev.signalbox.sql.database;
 
 import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.warning.WarningCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -79,7 +80,11 @@ final class UrlOptions {
   }
 
   static void warnIgnored(String name, StderrLog log) {
-    log.line("Warning: the option \"" + name + "\" in the data source's URL is ignored");
+    log.line(
+        WarningCode.SQL_IGNORED_OPTION.prefix()
+            + "the option \""
+            + name
+            + "\" in the data source's URL is ignored");
   }
 
   static RejectedException badValue(String name, String value, String expected) {

@@ -14,7 +14,6 @@ import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.OutputPlan;
 import dev.signalbox.core.submission.TaskEvent;
 import dev.signalbox.core.value.Values;
-import dev.signalbox.rows.sql.OriginWarning;
 import dev.signalbox.worker.engine.Announcements;
 import java.util.List;
 
@@ -57,7 +56,7 @@ record EndReports(
 
   /** Builds the report, moving dataset updates and events out of the task outputs. */
   AttemptCommand.ReportEnded of(AttemptKey key, Outcome ended, long startedMs, double random) {
-    Outcome outcome = withWarning(advice.addTo(heap.markIn(ended)));
+    Outcome outcome = advice.addTo(heap.markIn(ended));
     if (!item.isEmpty() && outcome.state() != AttemptState.SUCCEEDED) {
       outcome = outcome.withNote("item: " + Bounds.cut(item, ITEM_CHARS_MAX));
     }
@@ -76,15 +75,6 @@ record EndReports(
     } catch (IllegalArgumentException e) {
       return rejected(plain, String.valueOf(e.getMessage()));
     }
-  }
-
-  private static Outcome withWarning(Outcome outcome) {
-    if (!outcome.values().has(OriginWarning.OUTPUT)) {
-      return outcome;
-    }
-    return outcome
-        .with(outcome.values().filter(name -> !name.equals(OriginWarning.OUTPUT)))
-        .withNote(OriginWarning.MESSAGE + outcome.values().texts().get(OriginWarning.OUTPUT));
   }
 
   /** Fails an attempt whose dataset updates or events cannot be recorded, since jobs await them. */

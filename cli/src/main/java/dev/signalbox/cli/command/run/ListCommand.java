@@ -123,6 +123,14 @@ public final class ListCommand extends ClientCommand {
           "List only failed runs that no later run has repaired or repeated, without ad hoc queries.")
   private boolean unresolved;
 
+  @Option(
+      names = "--warning",
+      arity = "0..1",
+      fallbackValue = "*",
+      paramLabel = "CODE",
+      description = "List only runs that have a warning, or one with this code.")
+  private String warningCode = "";
+
   @Option(names = "--all", description = "Include interactive SQL sessions.")
   private boolean all;
 
@@ -211,6 +219,7 @@ public final class ListCommand extends ClientCommand {
     request
         .setUnresolved(unresolved)
         .setError(error)
+        .setWarning(warningCode)
         .setLate(late)
         .addAllCauses(causes.stream().map(String::strip).toList());
     if (since != null) {

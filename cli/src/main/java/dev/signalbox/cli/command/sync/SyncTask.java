@@ -14,6 +14,8 @@ import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.JobRules;
 import dev.signalbox.core.job.VariableReferences;
 import dev.signalbox.core.registry.GitSync;
+import dev.signalbox.core.warning.LogWarning;
+import dev.signalbox.core.warning.WarningCode;
 import dev.signalbox.files.FileSet;
 import dev.signalbox.jobfile.yaml.JsonWriter;
 import dev.signalbox.spi.Extensions;
@@ -88,9 +90,7 @@ public record SyncTask(ProcessContext context, GitSync sync) {
       ImportExtension.CommitDags imported = pack(checkout, commit, since);
       read = imported.read();
       if (!imported.heldBack().isEmpty()) {
-        imported.heldBack().forEach(reason -> log("WARNING held back: " + reason));
-        String reasons = String.join("; ", imported.heldBack()).replaceAll("\\p{Cntrl}", " ");
-        outputs.add(GitSync.HELD_BACK + "=" + Bounds.message(reasons));
+        outputs.addAll(reportHeldBack(imported.heldBack()));
       }
     }
     outputs.addAll(List.of(GitSync.COMMIT + "=" + commit, "applied=" + identity(commit, read)));
@@ -213,5 +213,13 @@ public record SyncTask(ProcessContext context, GitSync sync) {
 
   static CliException invalid(String problem) {
     return CliException.usage(ErrorCode.SYNC_INVALID, problem);
+  }
+
+  /** Logs the reasons, and returns the lines for the outputs file. */
+  private List<String> reportHeldBack(List<String> reasons) {
+    WarningCode code = WarningCode.SYNC_HELD_BACK;
+    reasons.forEach(reason -> log(LogWarning.shown(code.prefix() + "held back: " + reason)));
+    String all = Bounds.message(String.join("; ", reasons).replaceAll("\\p{Cntrl}", " "));
+    return List.of(GitSync.HELD_BACK + "=" + all, code.of("held back: " + all).outputLine());
   }
 }

@@ -254,7 +254,10 @@ public final class BlockedWaits {
                 .flatMap(name -> Readiness.ofTask(state, run, task, name))
                 .stream()
                 .toList();
-        String note = describe(state, job, blockers).map(RunMetadata::releaseWarning).orElse("");
+        String note =
+            describe(state, job, blockers)
+                .map(text -> RunMetadata.releaseWarning(text).text())
+                .orElse("");
         waits.add(
             new Wait(
                 blockers,

@@ -23,6 +23,8 @@ import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.schedule.Backfill;
 import dev.signalbox.core.schedule.DataWindow;
 import dev.signalbox.core.schedule.ScheduleDecisions;
+import dev.signalbox.core.warning.Warning;
+import dev.signalbox.core.warning.WarningCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -89,7 +91,7 @@ final class OriginWarnings {
             });
     Submission warned = run;
     for (String difference : differences) {
-      warned = RunMetadata.warned(warned, JobOrigin.warning(difference));
+      warned = RunMetadata.warned(warned, changed(difference));
     }
     return warned;
   }
@@ -109,13 +111,15 @@ final class OriginWarnings {
       return differs && !old.inputs().repairs() && isUnknown(state, run.spec())
           ? RunMetadata.warned(
               outdated,
-              JobOrigin.warning(
+              changed(
                   "run.latest is false, because a later window has run; in release 0.5, it was true"))
           : outdated;
     }
     return differs
         ? RunMetadata.warned(
-            run, "as in release 0.5, run.latest is true, although a later window has run")
+            run,
+            WarningCode.RELEASE_KEPT_RESULT.of(
+                "as in release 0.5, run.latest is true, although a later window has run"))
         : run;
   }
 
@@ -182,7 +186,7 @@ final class OriginWarnings {
     return differs && job.keys().isNone() && isUnknown(state, run.spec())
         ? RunMetadata.warned(
             run,
-            JobOrigin.warning(
+            changed(
                 "this time has waited apart from later ones; in release 0.5, catchup, overlap or the timeout could drop it"))
         : run;
   }
@@ -196,7 +200,7 @@ final class OriginWarnings {
       add(
           step,
           run,
-          JobOrigin.warning(
+          changed(
               "task %s wrote nothing, so dataset %s counts as empty for this window; in release 0.5, its consumers kept waiting"
                   .formatted(run.taskSpec(task).name(), hold.dataset())));
     }
@@ -213,13 +217,14 @@ final class OriginWarnings {
       add(
           step,
           run,
-          "as in release 0.5, this run counts as the repair of %s, although it did not repeat that work; check that the data is complete"
-              .formatted(failure));
+          WarningCode.RELEASE_KEPT_RESULT.of(
+              "as in release 0.5, this run counts as the repair of %s, although it did not repeat that work; check that the data is complete"
+                  .formatted(failure)));
     } else if (!ends && isUnknown(state, run.spec())) {
       add(
           step,
           run,
-          JobOrigin.warning(
+          changed(
               "%s still blocks consumers, because this run did not repeat that work; in release 0.5, any update ended it"
                   .formatted(failure)));
     }
@@ -229,11 +234,18 @@ final class OriginWarnings {
     return state.lineage().ofDataset(dataset).anyMatch(edge -> edge.kind().waits());
   }
 
-  private static void add(Step<? extends TriggerView> step, Run run, String warning) {
+  private static Warning changed(String difference) {
+    return WarningCode.RELEASE_CHANGED_RESULT.of(JobOrigin.warning(difference));
+  }
+
+  private static void add(Step<? extends TriggerView> step, Run run, Warning warning) {
     step.state()
         .run(run.id())
-        .filter(now -> RunMetadata.of(now).carryover().warnings().size() < WARNINGS_MAX)
-        .map(now -> RunMetadata.warned(now.submission(), Bounds.message(warning)))
+        .filter(now -> RunMetadata.of(now).carryover().ofWholeRun().size() < WARNINGS_MAX)
+        .map(
+            now ->
+                RunMetadata.warned(
+                    now.submission(), warning.withText(Bounds.message(warning.text()))))
         .ifPresent(next -> step.emit(new RunEvent.InputsRead(run.id(), next.origin().details())));
   }
 }

@@ -27,6 +27,8 @@ import dev.signalbox.core.run.TaskDatasets;
 import dev.signalbox.core.schedule.DataWindow;
 import dev.signalbox.core.schedule.ScheduleDecisions;
 import dev.signalbox.core.text.Quoting;
+import dev.signalbox.core.warning.Warning;
+import dev.signalbox.core.warning.WarningCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -71,7 +73,10 @@ public final class RunStarts {
                 reusesResults(submitted) ? reusedVersions(state, job, given) : Map.of(),
                 false));
     if (!job.keys().isNone() && !job.keys().accepts(key)) {
-      run = RunMetadata.warned(run, Quoting.quote(key) + " is not one of the job's keys");
+      run =
+          RunMetadata.warned(
+              run,
+              WarningCode.RUN_UNKNOWN_KEY.of(Quoting.quote(key) + " is not one of the job's keys"));
     }
     if (run.origin().version() == 0
         || (state.lineage().inputsOf(job.name()).isEmpty()
@@ -139,7 +144,7 @@ public final class RunStarts {
     RunInputs given = inputs(submitted);
     DataWindow window = state.windowOf(submitted).orElse(null);
     Submission run = submitted;
-    for (String warning : warnings(state, job, submitted, blockers)) {
+    for (Warning warning : warnings(state, job, submitted, blockers)) {
       run = RunMetadata.warned(run, warning);
     }
     Map<String, Long> versions = new TreeMap<>();
@@ -157,7 +162,7 @@ public final class RunStarts {
     if (window != null
         && !ignores
         && !need.isNone()
-        && !run.origin().details().carryover().warnings().isEmpty()) {
+        && !run.origin().details().carryover().ofWholeRun().isEmpty()) {
       need.missing(name -> Completeness.isWhole(state, name, given.key(), window))
           .forEach(name -> versions.replace(name, RunInputs.MISSING));
     }
@@ -176,21 +181,24 @@ public final class RunStarts {
     return RunMetadata.withInputs(run, given.with(given.key(), versions, false));
   }
 
-  private static List<String> warnings(
+  private static List<Warning> warnings(
       TriggerView state, RegisteredJob job, Submission run, List<Blocker> blockers) {
-    List<String> warnings = new ArrayList<>();
+    List<Warning> warnings = new ArrayList<>();
     BlockedWaits.describe(state, job.name(), blockers)
         .map(RunMetadata::releaseWarning)
         .ifPresent(warnings::add);
     for (String dataset : Versions.changed(state, run)) {
       warnings.add(
-          "dataset %s has changed since the reused tasks ran, so the result is outdated; retry the whole run, or run: signalbox repair %s"
-              .formatted(dataset, job.name()));
+          WarningCode.DATASET_OUTDATED.of(
+              "dataset %s has changed since the reused tasks ran, so the result is outdated; retry the whole run, or run: signalbox repair %s"
+                  .formatted(dataset, job.name())));
     }
     var states = new JobWindows(state);
     for (String dataset : state.lineage().inputsOf(job.name())) {
       if (states.isLeftOutdated(dataset, inputs(run).key(), state.windowOf(run).orElse(null))) {
-        warnings.add("dataset %1$s is outdated; run: signalbox repair %1$s".formatted(dataset));
+        warnings.add(
+            WarningCode.DATASET_OUTDATED.of(
+                "dataset %1$s is outdated; run: signalbox repair %1$s".formatted(dataset)));
       }
     }
     return warnings;

@@ -1,5 +1,6 @@
 package dev.signalbox.ml.model;
 
+import dev.signalbox.core.warning.WarningCode;
 import dev.signalbox.ml.feature.Label;
 import dev.signalbox.ml.learn.Metrics;
 import dev.signalbox.ml.learn.Scoring;
@@ -94,7 +95,10 @@ public final class Scorecard {
         });
     if (!unbeaten.isEmpty()) {
       log.accept(
-          "Warning: the model does not beat the baseline in " + String.join(", ", unbeaten) + ".");
+          WarningCode.ML_VALIDATION.prefix()
+              + "the model does not beat the baseline in "
+              + String.join(", ", unbeaten)
+              + ".");
     }
   }
 

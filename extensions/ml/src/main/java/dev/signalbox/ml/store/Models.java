@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.warning.WarningCode;
 import dev.signalbox.ml.learn.Scoring;
 import dev.signalbox.ml.model.Model;
 import dev.signalbox.ml.store.ModelStore.Parts;
@@ -106,8 +107,9 @@ public final class Models {
       context
           .log()
           .line(
-              "Warning: the positive class is '%s', unlike in the previous version, so Precision and Recall are not comparable. model.positive_class chooses it."
-                  .formatted(model.label().className(positive)));
+              WarningCode.ML_POSITIVE_CLASS.prefix()
+                  + "the positive class is '%s', unlike in the previous version, so Precision and Recall are not comparable. model.positive_class chooses it."
+                      .formatted(model.label().className(positive)));
     }
   }
 
@@ -136,7 +138,8 @@ public final class Models {
       context
           .log()
           .line(
-              "Warning: the earlier versions of "
+              WarningCode.ML_STORED_TABLE.prefix()
+                  + "the earlier versions of "
                   + name.text()
                   + " cannot be read, and are dropped.");
       return NO_PARTS;

@@ -6,6 +6,7 @@ import dev.signalbox.copy.db.Session.Product;
 import dev.signalbox.copy.db.TableName;
 import dev.signalbox.copy.db.TargetColumn;
 import dev.signalbox.core.codec.Hashes;
+import dev.signalbox.core.warning.WarningCode;
 import dev.signalbox.rows.output.TypeId;
 import dev.signalbox.sql.child.ExtendedSql;
 import dev.signalbox.sql.extended.Expression.Name;
@@ -108,7 +109,7 @@ final class ReplacementGuard {
         throw e;
       }
       session.log(
-          "Warning: "
+          WarningCode.ML_STORED_TABLE.prefix()
               + name.text()
               + " cannot have a comment, so replacing it will need OVERWRITE: "
               + e.getMessage());
@@ -136,8 +137,9 @@ final class ReplacementGuard {
     session.execute(
         "create table " + session.quote(copy) + " as select * from " + session.quote(target));
     session.log(
-        "Warning: %s looks like a result of an earlier release, so it is replaced. Its previous rows are in %s, which you can drop. OVERWRITE makes no such copy."
-            .formatted(name.text(), copy.table()));
+        WarningCode.ML_STORED_TABLE.prefix()
+            + "%s looks like a result of an earlier release, so it is replaced. Its previous rows are in %s, which you can drop. OVERWRITE makes no such copy."
+                .formatted(name.text(), copy.table()));
   }
 
   private TableName unusedCopyName() throws SQLException {

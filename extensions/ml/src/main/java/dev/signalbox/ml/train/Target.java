@@ -1,5 +1,6 @@
 package dev.signalbox.ml.train;
 
+import dev.signalbox.core.warning.WarningCode;
 import dev.signalbox.ml.feature.Label;
 import dev.signalbox.ml.learn.Scoring;
 import dev.signalbox.ml.model.Model;
@@ -56,19 +57,21 @@ record Target(Label label, Scoring scoring, Map<Integer, Double> classWeights) {
     Target target = new Target(label, scoring, weights);
     if (target.scalesFirstClass(attributes)) {
       weights.merge(0, attributes.number(SCALE), (a, b) -> a * b);
-    } else if (attributes.has(SCALE) && counts.length != 2) {
-      log.accept(
-          "Warning: scale_pos_weight is meant for two classes. Use model.class_weights or model.weight_column.");
-    } else if (attributes.has(SCALE) && scoring.positive() == 0) {
-      log.accept(
-          "Warning: scale_pos_weight weights '%s'. To weight '%s', set model.positive_class."
-              .formatted(label.className(1), label.className(0)));
+    } else if (attributes.has(SCALE) && (counts.length != 2 || scoring.positive() == 0)) {
+      log.accept(WarningCode.ML_POSITIVE_CLASS.prefix() + scaleProblem(label, counts.length));
     }
     weights.forEach(
         (number, weight) ->
             log.accept(
                 "The class '" + label.className(number) + "' has the weight " + weight + "."));
     return target;
+  }
+
+  private static String scaleProblem(Label label, int classes) {
+    return classes != 2
+        ? "scale_pos_weight is meant for two classes. Use model.class_weights or model.weight_column."
+        : "scale_pos_weight weights '%s'. To weight '%s', set model.positive_class."
+            .formatted(label.className(1), label.className(0));
   }
 
   /**

@@ -1,6 +1,7 @@
 package dev.signalbox.ml.train;
 
 import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.warning.WarningCode;
 import dev.signalbox.ml.feature.ColumnClauses;
 import dev.signalbox.ml.feature.FeatureDerivation;
 import dev.signalbox.ml.feature.FeatureMapping;
@@ -173,7 +174,8 @@ public final class Training implements AutoCloseable {
     }
     if (earlier != null) {
       log(
-          "Warning: if the earlier model has seen the held-out rows, the validation metrics are too good. Use validation.select with new rows.");
+          WarningCode.ML_VALIDATION.prefix()
+              + "if the earlier model has seen the held-out rows, the validation metrics are too good. Use validation.select with new rows.");
     }
     return new Split(attributes, training);
   }

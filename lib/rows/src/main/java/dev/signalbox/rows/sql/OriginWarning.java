@@ -1,19 +1,11 @@
 package dev.signalbox.rows.sql;
 
 import dev.signalbox.core.job.JobOrigin;
+import dev.signalbox.core.warning.WarningCode;
 import java.util.Optional;
 
-/**
- * Log lines for the places where releases 0.5 and 0.6 give a job different results. The SQL process
- * also returns them in {@link #OUTPUT}, which the worker turns into the attempt's message.
- */
+/** Warnings for the places where releases 0.5 and 0.6 give a job different results. */
 public final class OriginWarning {
-  public static final String OUTPUT = "signalbox_origin_warning";
-
-  /** The start of such a message. */
-  public static final String MESSAGE = "warning: ";
-
-  private static final String START = "Warning: ";
   private static final String KEY = "\"rules: 0.6\"";
 
   private OriginWarning() {}
@@ -25,17 +17,12 @@ public final class OriginWarning {
       case BEFORE_0_6 ->
           Optional.of(
               "%s%s, as in release 0.5. With %s in the job file, %s."
-                  .formatted(START, before, KEY, now));
+                  .formatted(WarningCode.RELEASE_KEPT_RESULT.prefix(), before, KEY, now));
       case UNKNOWN ->
           Optional.of(
-              START + JobOrigin.warning("in release 0.5, " + before + ". Now " + now) + ".");
+              WarningCode.RELEASE_CHANGED_RESULT.prefix()
+                  + JobOrigin.warning("in release 0.5, " + before + ". Now " + now)
+                  + ".");
     };
-  }
-
-  /** The warning's own text, if the line is one of these warnings. */
-  public static Optional<String> in(String line) {
-    return line.startsWith(START) && line.contains(KEY)
-        ? Optional.of(line.substring(START.length()))
-        : Optional.empty();
   }
 }

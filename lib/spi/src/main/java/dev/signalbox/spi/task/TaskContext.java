@@ -2,10 +2,14 @@ package dev.signalbox.spi.task;
 
 import dev.signalbox.core.access.Connection;
 import dev.signalbox.core.job.Location;
+import dev.signalbox.core.warning.LogWarning;
+import dev.signalbox.core.warning.Warning;
+import dev.signalbox.core.warning.WarningCode;
 import dev.signalbox.spi.connection.ConnectionTypes;
 import dev.signalbox.spi.connection.OpenLocation;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -67,9 +71,26 @@ public record TaskContext(
 
   /** Sets an output to one line of JSON. */
   public void set(String output, String json) throws IOException {
+    append(output + ":=" + json);
+  }
+
+  /** Logs a line. One with a {@link WarningCode#prefix} also becomes a warning of the run. */
+  public void note(String line) {
+    log.println(LogWarning.shown(line));
+    Optional<Warning> warning = LogWarning.in(line);
+    try {
+      if (warning.isPresent()) {
+        append(warning.get().outputLine());
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private void append(String line) throws IOException {
     Files.writeString(
         Path.of(Objects.requireNonNull(variables.get(OUTPUTS_VARIABLE))),
-        output + ":=" + json + "\n",
+        line + "\n",
         StandardOpenOption.CREATE,
         StandardOpenOption.APPEND);
   }

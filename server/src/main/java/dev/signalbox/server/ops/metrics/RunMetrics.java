@@ -7,13 +7,17 @@ import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Cause;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunEvent;
+import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.schedule.Plan;
 import dev.signalbox.core.state.State;
+import dev.signalbox.core.warning.Warning;
 import dev.signalbox.server.platform.metrics.Scrape;
 import dev.signalbox.server.platform.runtime.DurationHistogram;
 import java.util.EnumSet;
 import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.stream.Stream;
 
@@ -29,6 +33,7 @@ public final class RunMetrics {
     0.1, 1, 5, 15, 60, 300, 900, 1_800, 3_600, 7_200, 14_400, 43_200, 86_400
   };
 
+  private final Map<String, Long> warned = new ConcurrentSkipListMap<>(Map.of(Warning.CUSTOM, 0L));
   private final AtomicLongArray submitted = new AtomicLongArray(Cause.values().length);
   private final AtomicLongArray runs = new AtomicLongArray(RunState.values().length);
   private final AtomicLongArray attempts = new AtomicLongArray(AttemptState.values().length);
@@ -52,6 +57,10 @@ public final class RunMetrics {
     for (Run run : decision.ended()) {
       runs.incrementAndGet(run.state().ordinal());
       usage.runEnded(run);
+      RunMetadata.warnings(run).stream()
+          .map(warning -> warning.isCustom() ? Warning.CUSTOM : warning.code())
+          .distinct()
+          .forEach(code -> warned.merge(code, 1L, Long::sum));
       if (run.startedMs() > 0) {
         durations[run.state().ordinal()].recordMs(run.endedMs() - run.startedMs());
       }
@@ -97,6 +106,9 @@ public final class RunMetrics {
         times.add(durations[state.ordinal()], "state", label(state));
       }
     }
+    var warnings =
+        scrape.counters("signalbox_runs_warned_total", "Runs that have ended with a warning.");
+    warned.forEach((code, count) -> warnings.add(count, "code", code));
     var tries = scrape.counters("signalbox_attempts_ended_total", "Attempts that have ended.");
     for (AttemptState state : AttemptState.values()) {
       if (state.terminal()) {

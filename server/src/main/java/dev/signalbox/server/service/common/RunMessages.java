@@ -80,9 +80,8 @@ public final class RunMessages {
   /** The run with its tasks and spec, and its definition if that fits a client's size limit. */
   public static dev.signalbox.api.v1.Run full(Run run) {
     dev.signalbox.api.v1.Run.Builder message =
-        head(run)
-            .setSpec(SpecMessages.spec(run.spec()))
-            .addAllWarnings(RunMetadata.of(run).carryover().warnings());
+        RunWarnings.addTo(head(run), RunMetadata.warnings(run))
+            .setSpec(SpecMessages.spec(run.spec()));
     int tasks = run.tasks().size();
     int attemptsEach = run.attemptsTotal() <= ATTEMPTS_MAX ? ATTEMPTS_MAX : ATTEMPTS_MAX / tasks;
     BitSet upstreamFailed = TaskOutcomes.upstreamFailed(run);
@@ -132,7 +131,7 @@ public final class RunMessages {
 
   /** The run without its tasks and spec, as lists show it. */
   public static dev.signalbox.api.v1.Run brief(Run run) {
-    return head(run).build();
+    return RunWarnings.addCodes(head(run), RunMetadata.warnings(run)).build();
   }
 
   private static dev.signalbox.api.v1.Run.Builder head(Run run) {

@@ -15,6 +15,7 @@ import dev.signalbox.core.job.Blob;
 import dev.signalbox.core.job.FileKind;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.text.Quoting;
+import dev.signalbox.core.warning.LogWarning;
 import dev.signalbox.files.Archives;
 import dev.signalbox.files.Download;
 import dev.signalbox.rows.output.Value;
@@ -115,7 +116,9 @@ final class TablePreviews {
 
   private static TablePreview message(TableSample sample) {
     var preview =
-        TablePreview.newBuilder().setColumnCount(sample.columnCount()).addAllNotes(sample.notes());
+        TablePreview.newBuilder()
+            .setColumnCount(sample.columnCount())
+            .addAllNotes(sample.notes().stream().map(LogWarning::shown).toList());
     if (sample.rowCount() != TableSample.UNCOUNTED) {
       preview.setRowCount(sample.rowCount());
     }

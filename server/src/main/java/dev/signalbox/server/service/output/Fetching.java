@@ -5,8 +5,10 @@ import dev.signalbox.api.v1.FetchRequest;
 import dev.signalbox.api.v1.FetchResponse;
 import dev.signalbox.api.v1.JobStatus;
 import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.token.Token;
 import dev.signalbox.core.token.TokenCodec;
+import dev.signalbox.core.warning.Warning;
 import dev.signalbox.server.raft.replica.ReplicatedState;
 import dev.signalbox.server.rpc.ApiErrors;
 import dev.signalbox.server.rpc.Presence;
@@ -21,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Fetches pages by token. Each fetch that waits for changes holds a virtual thread. */
 public final class Fetching {
@@ -192,7 +195,13 @@ public final class Fetching {
 
   /** Uses the status message, which clients of every release show when a run ends. */
   private JobStatus withWarnings(JobStatus status, Run run) {
-    List<String> warnings = RunWarnings.of(run, replica.levels());
+    // The submission's response has had the warnings about the whole run.
+    List<String> warnings =
+        Stream.concat(
+                RunWarnings.derived(run, replica.levels()).stream(),
+                RunMetadata.warnings(run).stream().filter(each -> !each.task().isEmpty()))
+            .map(Warning::describe)
+            .toList();
     String before = status.getMessage().isEmpty() ? "" : status.getMessage() + "; ";
     return warnings.isEmpty()
         ? status

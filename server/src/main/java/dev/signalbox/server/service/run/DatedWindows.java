@@ -14,6 +14,7 @@ import dev.signalbox.core.text.Quoting;
 import dev.signalbox.core.text.Times;
 import dev.signalbox.core.validation.SpecCheck;
 import dev.signalbox.core.value.Values;
+import dev.signalbox.core.warning.WarningCode;
 import dev.signalbox.jobfile.schedule.ScheduleTimes;
 import dev.signalbox.server.rpc.ApiErrors;
 import java.time.Duration;
@@ -119,7 +120,8 @@ final class DatedWindows {
   }
 
   private static Submission warned(Submission run, String warning) {
-    return RunMetadata.withCarryover(run, Carryover.onlyWarnings(List.of(warning)));
+    return RunMetadata.withCarryover(
+        run, Carryover.onlyWarnings(List.of(WarningCode.RUN_WINDOW.of(warning))));
   }
 
   /** No scheduled time belongs to this window, so the run gets no {@code tick}. */

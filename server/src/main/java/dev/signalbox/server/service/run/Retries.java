@@ -39,6 +39,7 @@ import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.value.Values;
+import dev.signalbox.core.warning.WarningCode;
 import dev.signalbox.server.rpc.Caller;
 import dev.signalbox.server.service.common.LaterRuns;
 import dev.signalbox.server.service.common.Roles;
@@ -200,7 +201,7 @@ final class Retries {
     PlannedRetry planned =
         selections
             .plan(whole, family(isWhole() ? List.of(before) : chain()), selection(), owner)
-            .withWarnings(repairWarning());
+            .withWarnings(WarningCode.RETRY_REPEATED_WORK, repairWarning());
     if (isWhole()) {
       JobSpec known =
           options.getLatest() || !before.submission().origin().hasWholeJob() ? job : before.spec();

@@ -15,6 +15,8 @@ import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.run.RunState;
+import dev.signalbox.core.warning.Warning;
+import dev.signalbox.core.warning.WarningCode;
 import dev.signalbox.server.raft.search.NameFilter;
 import dev.signalbox.server.raft.search.RunFilter;
 import dev.signalbox.server.raft.search.TimeRange;
@@ -119,14 +121,17 @@ public record RunService(
    * version of its job. It never blocks for a live run.
    */
   dev.signalbox.api.v1.Run withOutlook(dev.signalbox.api.v1.Run plain, Run run) {
-    List<String> warnings = new ArrayList<>(RunWarnings.of(run, runs.replica().levels()));
+    List<Warning> warnings = new ArrayList<>(RunWarnings.derived(run, runs.replica().levels()));
     if (!RunMetadata.of(run).inputs().versions().isEmpty()
         && IntStream.range(0, run.tasks().size()).anyMatch(task -> Approvals.isOpen(run, task))) {
-      runs.replica().read(state -> RunStarts.changes(state, run)).ifPresent(warnings::add);
+      runs.replica()
+          .read(state -> RunStarts.changes(state, run))
+          .map(WarningCode.DATASET_CHANGED::of)
+          .ifPresent(warnings::add);
     }
     var message =
         withNoteCount(
-            warnings.isEmpty() ? plain : plain.toBuilder().addAllWarnings(warnings).build(),
+            warnings.isEmpty() ? plain : RunWarnings.addTo(plain.toBuilder(), warnings).build(),
             run.id());
     boolean failed = run.state() == RunState.FAILED || run.state() == RunState.CANCELLED;
     if (!failed
@@ -163,7 +168,8 @@ public record RunService(
     long beforeId = ListQueries.before(request.getPageToken());
     int pageSize = ListQueries.pageSize(request.getPageSize(), ListQueries.PAGE_DEFAULT);
     String error = request.getError().toLowerCase(Locale.ROOT);
-    int expected = error.isEmpty() ? pageSize : ListQueries.PAGE_MAX;
+    int expected =
+        error.isEmpty() && request.getWarning().isEmpty() ? pageSize : ListQueries.PAGE_MAX;
     MatchingRuns matching = new MatchingRuns(listed, filter, beforeId, expected);
     ListResponse.Builder response = ListResponse.newBuilder();
     LaterRuns.Repairs repairs = later.repairs();
@@ -173,6 +179,7 @@ public record RunService(
           matching.next(
               run ->
                   withError(run, error)
+                      .filter(message -> RunWarnings.matches(message, request.getWarning()))
                       .map(message -> repairs.addTo(message, run.work()))
                       .map(message -> withNoteCount(message, new RunId(run.row().id())))
                       .filter(message -> message.getUnresolved() || !request.getUnresolved()));

@@ -9,6 +9,7 @@ import dev.signalbox.core.run.OutputPlan;
 import dev.signalbox.core.text.JsonArray;
 import dev.signalbox.core.value.TypedValue;
 import dev.signalbox.core.value.Values;
+import dev.signalbox.core.warning.Warning;
 import dev.signalbox.worker.engine.Announcements;
 import dev.signalbox.worker.engine.AttemptListener;
 import dev.signalbox.worker.output.Mask;
@@ -87,13 +88,14 @@ public record ValuesReader(
                 + Outcome.VALUES_BYTES_MAX
                 + " bytes of outputs: write large data to a file, and output the file's name");
       }
-      List<String> lines =
+      List<String> all =
           StandardCharsets.UTF_8
               .newDecoder()
               .decode(ByteBuffer.wrap(file))
               .toString()
               .lines()
               .toList();
+      List<String> lines = all.stream().filter(line -> !isWarning(line)).toList();
       if (file.length > Outcome.SMALL_VALUES_BYTES_MAX && lines.size() > LARGE_LINES_MAX) {
         return rejected(
             "outputs of more than %d bytes can have at most %d lines: write a list as one line, such as NAME:=[1, 2]"
@@ -108,12 +110,42 @@ public record ValuesReader(
             "its events, dataset updates and variables exceed %d bytes: send fewer in one task"
                 .formatted(Outcome.SMALL_VALUES_BYTES_MAX));
       }
-      return read(outcome, lines, secrets);
+      Outcome read = read(outcome, lines, secrets);
+      return ErrorCode.TASK_OUTPUTS_INVALID.isCodeOf(read.message())
+          ? read
+          : withWarnings(read, all, secrets);
     } catch (CharacterCodingException e) {
       return rejected("they are not valid UTF-8");
     } catch (IllegalArgumentException e) {
       return rejected(String.valueOf(e.getMessage()));
     }
+  }
+
+  private static boolean isWarning(String line) {
+    return line.startsWith(Warning.OUTPUT + "=") || line.startsWith(Warning.OUTPUT + ":=");
+  }
+
+  /** A task's own last warning is also an output, because older jobs may use that name for one. */
+  private static Outcome withWarnings(Outcome outcome, List<String> lines, List<String> secrets) {
+    Outcome warned = outcome;
+    for (String line : lines.stream().filter(ValuesReader::isWarning).toList()) {
+      String text = line.substring(line.indexOf('=') + 1);
+      TypedValue value =
+          line.startsWith(Warning.OUTPUT + ":=") && JsonArray.isJson(text)
+              ? TypedValue.ofJson(text)
+              : TypedValue.untyped(text);
+      String masked = Mask.hide(value.text(), secrets).replace('\0', ' ');
+      if (secrets.stream().anyMatch(secret -> isIn(TypedValue.untyped(masked), secret))) {
+        return rejected("a warning contains the value of a secret");
+      }
+      Warning warning = Warning.ofOutput(masked);
+      if (warning.isCustom()) {
+        warned =
+            warned.with(warned.values().with(Warning.OUTPUT, new TypedValue(masked, value.type())));
+      }
+      warned = value.isNullOrEmpty() ? warned : warned.withWarning(warning);
+    }
+    return warned;
   }
 
   private static Outcome read(Outcome outcome, List<String> lines, List<String> secrets) {

@@ -1,0 +1,98 @@
+package dev.signalbox.core.warning;
+
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The hazards that Signalbox warns of, in the order of their ids. docs/reference/warnings.md is
+ * generated from this table. A released id never changes.
+ */
+public enum WarningCode {
+  // spotless:off
+  CHECK_WARNED("check.warned", "a [check](../guides/datasets.md#checks) that only warns has found rows", "correct the data, or change the check"),
+  COPY_CLEANUP("copy.cleanup", "the copy has committed, but could not drop a table that it no longer needs", "drop the table that the message names"),
+  COPY_CODE_PAGE("copy.code-page", "SQL Server may replace characters that are outside a column's code page", "make the column NVARCHAR, or give it a UTF-8 collation"),
+  COPY_COLUMN_TYPE("copy.column-type", "a column could not get the source's new type, because of a row in the table", "correct that row"),
+  COPY_KEY_SPELLING("copy.key-spelling", "a merge has found two spellings of one key", "check the rows that the message names"),
+  COPY_LONG_NUMBER("copy.long-number", "numbers of more than 15 digits were written to a workbook as text", "round them in the query"),
+  COPY_LOST_DEFINITION("copy.lost-definition", "the table was created anew, without its defaults, constraints and grants", "restore them, and set `rules: 0.5` or later"),
+  COPY_MISSING_COLUMN("copy.missing-column", "a column of the table is not in the input, so it is NULL", "add it to the input, or drop it from the table"),
+  COPY_MISSING_HISTORY("copy.missing-history", "the table is new or empty, although earlier runs should have filled it", "clear the task's state, or backfill the job"),
+  COPY_NO_SHARED_COLUMN("copy.no-shared-column", "the input has no column in common with the table that it replaces", "check that the input is the right one"),
+  COPY_NO_STAGING("copy.no-staging", "the rows went straight into the table, so a failure or a failed check cannot undo them", "allow the data source's user to create tables"),
+  COPY_ON_CONFLICT("copy.on-conflict", "the table's ON CONFLICT clause may have dropped rows", "use `mode: merge`, or remove the clause"),
+  COPY_SEQUENCE("copy.sequence", "a column's sequence could not be advanced past the copied values", "advance it in the database"),
+  DATASET_CHANGED("dataset.changed", "an input changed while the run waited for its approval", "repair the job after the run"),
+  DATASET_NOT_READY("dataset.not-ready", "the run started although a job or dataset that it waits for was not ready", "run `signalbox repair JOB` once the input is complete"),
+  DATASET_OUTDATED("dataset.outdated", "an input is outdated, or has changed since the reused tasks ran", "run the `signalbox repair` command in the message"),
+  DATASET_OVERWRITTEN("dataset.overwritten", "a run with older inputs may have overwritten this run's results", "run `signalbox repair JOB`"),
+  EVENT_DROPPED("event.dropped", "events were dropped, because another task had sent the same id", "use `version: 2`, or set `own-event-ids`"),
+  HTTP_MORE_PAGES("http.more-pages", "the task has read only the first page of a response that may have more", "add or correct `pages`"),
+  LOAD_COLUMN_CHOICE("load.column-choice", "a column that `load` selects or renames is not in the file", "correct the name, or the file"),
+  LOAD_DATE_FORMAT("load.date-format", "values do not have the `date-format`, so they were loaded as text", "correct the format, or the file"),
+  LOAD_ERROR_CELL("load.error-cell", "a cell with an error, such as `#N/A`, was loaded as NULL", "correct the workbook, or list the error in `nulls`"),
+  LOAD_FOOTER("load.footer", "the file's last lines look like totals or notes", "set `footer`"),
+  LOAD_MERGED_CELLS("load.merged-cells", "the number in a merged cell is only in its first row", "set `merged`"),
+  LOAD_NUMBER_FORMAT("load.number-format", "values that may be codes or lists were read as numbers", "set `types` or `decimal`"),
+  ML_POSITIVE_CLASS("ml.positive-class", "the positive class differs from the previous version's, or may not be the one that is weighted", "set `model.positive_class` or `model.class_weights`"),
+  ML_STORED_TABLE("ml.stored-table", "a stored model or result could not be recognized, read or marked", "follow the message"),
+  ML_VALIDATION("ml.validation", "the model does not beat its baseline, or its validation may use rows that it has seen", "check the features, and validate on new rows"),
+  NOTIFY_SHORTENED("notify.shortened", "a message was too long for its chat service, and was shortened", "send less, or attach a file to a mail"),
+  PYTHON_CHANGED_ARGUMENT("python.changed-argument", "a Python task has changed its argument, which no other task sees", "return the changed value"),
+  PYTHON_LOST_VALUE("python.lost-value", "a part of a Python task's result does not reach later tasks", "return a type that keeps it"),
+  PYTHON_PASSED_AS_PATH("python.passed-as-path", "later tasks get a path instead of a file's content or a long text", "pass the file with `artifacts`, or read it from that path"),
+  RELEASE_CHANGED_RESULT("release.changed-result", "an earlier release would have given the job another result", "check the result, and set [`rules`](../operations/upgrade.md#jobs-keep-their-rules)"),
+  RELEASE_KEPT_RESULT("release.kept-result", "the job keeps the behaviour of an earlier release, and that has affected this run", "check the result, and set [`rules`](../operations/upgrade.md#jobs-keep-their-rules)"),
+  REPLICATE_NO_CURSOR("replicate.no-cursor", "a table lacks the cursor column, so all its rows were read", "name another cursor for that table"),
+  RETRY_OTHER_PLAN("retry.other-plan", "the retry continues another retry, or cannot reuse a result", "nothing, unless you expected another plan"),
+  RETRY_REPEATED_APPEND("retry.repeated-append", "an append runs again, although it may have committed", "check the table for doubled rows"),
+  RETRY_REPEATED_WORK("retry.repeated-work", "the retry repeats work that another run has done", "check that the work is safe to repeat"),
+  RETRY_STALE_RESULT("retry.stale-result", "the retry keeps a result although something that it depended on has changed", "retry that task too, or the whole run"),
+  RETRY_TASK_STATE("retry.task-state", "a task's stored state is not the one that a clean run would read or leave", "check it with `signalbox state`"),
+  RETRY_UNRELEASED("retry.unreleased", "the retry may not release the resources of an earlier run", "retry the teardown in that run"),
+  RUN_REQUESTS("run.requests", "no worker could meet the run's requests, so it got those of the job's new version", "nothing"),
+  RUN_UNCODED("run.uncoded", "the warning was recorded before the cluster reached feature level 7", "follow the message"),
+  RUN_UNKNOWN_KEY("run.unknown-key", "the run's key is not one of the job's keys", "correct the key, or add it to the job"),
+  RUN_WINDOW("run.window", "the run's parameters do not give its whole window", "give `window_start` and `window_end`, or `tick`"),
+  SQL_IGNORED_OPTION("sql.ignored-option", "a part of the data source's URL or settings has no effect", "correct the data source"),
+  SQL_OPEN_TRANSACTION("sql.open-transaction", "the program ended in a transaction, which was rolled back", "end it with COMMIT"),
+  STATE_BACKFILL("state.backfill", "a backfill's task state is not the job's, so rows may be loaded again", "set `backfill-state: true`, or correct the state"),
+  SYNC_HELD_BACK("sync.held-back", "a git sync has not applied some imported DAGs", "remove the reasons that the message names");
+  // spotless:on
+
+  private final String id;
+  private final String cause;
+  private final String remedy;
+
+  WarningCode(String id, String cause, String remedy) {
+    this.id = id;
+    this.cause = cause;
+    this.remedy = remedy;
+  }
+
+  public static Optional<WarningCode> find(String id) {
+    return Stream.of(values()).filter(code -> code.id.equals(id)).findFirst();
+  }
+
+  /** It has a dot, which the codes that tasks choose themselves lack. */
+  public String id() {
+    return id;
+  }
+
+  public String cause() {
+    return cause;
+  }
+
+  public String remedy() {
+    return remedy;
+  }
+
+  public Warning of(String text) {
+    return new Warning(id, "", text, 0);
+  }
+
+  /** Starts a note for a task's log, which also records it as a warning: see {@link LogWarning}. */
+  public String prefix() {
+    return "Warning [" + id + "]: ";
+  }
+}

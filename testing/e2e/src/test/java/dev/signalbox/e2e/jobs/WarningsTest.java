@@ -1,0 +1,77 @@
+package dev.signalbox.e2e.jobs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
+
+import dev.signalbox.api.v1.GetRequest;
+import dev.signalbox.api.v1.RunWarning;
+import dev.signalbox.e2e.support.ClusterClient;
+import dev.signalbox.e2e.support.Scraped;
+import dev.signalbox.e2e.support.TestServer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("slow")
+class WarningsTest {
+  @TempDir Path temp;
+
+  private static List<RunWarning> warnings(TestServer server, String run) {
+    return server.api().get(GetRequest.newBuilder().setRun(run).build()).getWarningDetailsList();
+  }
+
+  @Test
+  void warningsAreInTheResultAndFollowReusedTasks() throws Exception {
+    Path orders = Files.writeString(temp.resolve("orders.csv"), "id,amount\n1,5\n2,6\n");
+    Path job =
+        Files.writeString(
+            temp.resolve("daily.yaml"),
+            """
+            tasks:
+              load:
+                sql: SELECT * FROM read_csv('%1$s/orders.csv', header = true)
+                into: {datasource: 'duckdb:%1$s/db', table: t, mode: replace}
+              count:
+                needs: load
+                script: |
+                  test -e %1$s/odd || exit 0
+                  echo "signalbox_warning=few-rows: only 1" >>"$SIGNALBOX_VALUES"
+              last:
+                needs: count
+                script: |
+                  test ! -e %1$s/odd && exit 0
+                  echo "signalbox_warning=from a failed attempt" >>"$SIGNALBOX_VALUES"
+                  exit 1
+            """
+                .formatted(temp));
+    try (TestServer server = TestServer.embedded(temp.resolve("data"))) {
+      ClusterClient cli = ClusterClient.of(server);
+      cli.succeeds("job", "apply", job.toString());
+      cli.succeeds("run", "daily");
+      assertThat(warnings(server, "r1")).isEmpty();
+
+      Files.writeString(orders, "error\nunavailable\n");
+      Files.createFile(temp.resolve("odd"));
+      cli.fails("run", "daily");
+      Files.delete(temp.resolve("odd"));
+      cli.succeeds("retry", "r2", "--failed");
+
+      for (String run : List.of("r2", "r3")) {
+        assertThat(warnings(server, run))
+            .extracting(RunWarning::getTask, RunWarning::getCode)
+            .contains(tuple("load", "copy.no-shared-column"), tuple("count", "few-rows"))
+            .doesNotContain(tuple("last", "custom"));
+      }
+      assertThat(cli.succeeds("status", "r3"))
+          .contains("SUCCEEDED", "warning: task count: only 1 [few-rows]");
+      assertThat(cli.succeeds("list", "--warning")).contains("r2", "r3").doesNotContain("r1 ");
+      assertThat(cli.succeeds("list", "--warning", "few-rows")).contains("r3", "few-rows");
+      assertThat(cli.succeeds("list", "--warning", "load.footer")).isEqualTo("no runs\n");
+      assertThat(Scraped.of(server).values("signalbox_runs_warned_total", "copy.no-shared-column"))
+          .containsExactly(2.0);
+    }
+  }
+}
