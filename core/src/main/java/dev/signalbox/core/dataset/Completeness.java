@@ -155,6 +155,17 @@ public final class Completeness {
                         entry -> entry.pending().count() == 0 && !entry.pending().isScheduled()));
   }
 
+  /**
+   * Whether no job writes the dataset, and the window is missing without a run that explains it.
+   */
+  public static boolean lacksDelivery(
+      DatasetFacts state, String dataset, String key, DataWindow window) {
+    return state.lineage().producersOf(dataset).isEmpty()
+        && (key.isEmpty() || state.datasets().parts().hasKey(dataset, key))
+        && !has(state, dataset, key, window, 0)
+        && state.datasets().holds().on(dataset, key, window).findAny().isEmpty();
+  }
+
   private static boolean hasUnprocessedInput(
       DatasetFacts state, String dataset, Share share, DataWindow window) {
     return keySources(state, share.writer()).stream()

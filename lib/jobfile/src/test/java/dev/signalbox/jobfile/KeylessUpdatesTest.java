@@ -180,6 +180,29 @@ class KeylessUpdatesTest {
     assertThat(plan().runs().get("bill")).map(RepairPlan.Item::key).containsExactly("discarded");
   }
 
+  @ParameterizedTest
+  @CsvSource({"'', ''", "acme, ', key: customer'"})
+  void aDayWithoutADeliveryCanBeDeclaredEmpty(String key, String keyed) {
+    DatasetDriver data = new DatasetDriver(driver);
+    driver.register(
+        "{version: 2, name: bill, script: x, on: {all: sales}, produces: bills%s}"
+            .formatted(keyed));
+    driver.register(
+        "{version: 2, name: total, script: x, on: {all: bills}, window: 1w%s}".formatted(keyed));
+    for (int day : List.of(16, 17, 18, 19, 20, 22)) {
+      update("sales", day, key);
+      assertThat(jobs(data)).containsExactly("bill");
+    }
+
+    DataWindow week = DataWindow.parse("2026-02-16", "2026-02-23").orElseThrow();
+    driver.apply(new ChangeDatasets(new DatasetRequest.DeclareEmpty("sales", key, week)));
+
+    assertThat(jobs(data)).containsExactly("total");
+    assertThat(plan().runs()).isEmpty();
+    update("sales", 21, key);
+    assertThat(jobs(data)).containsExactly("bill", "total");
+  }
+
   private void declareEmpty(String from, String to) {
     DataWindow window = DataWindow.parse(from, to).orElseThrow();
     driver.apply(new ChangeDatasets(new DatasetRequest.DeclareEmpty("bills", "", window)));

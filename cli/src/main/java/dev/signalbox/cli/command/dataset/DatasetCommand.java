@@ -125,7 +125,9 @@ public final class DatasetCommand extends CommandGroup {
         .getWarningsList()
         .forEach(text -> context.terminal().printErr("warning: " + text + "\n"));
     if (request.getEmpty()) {
-      String text = request.getDataset() + ": " + response.getEmptyKeys() + " of its keys";
+      boolean whole = response.getEmptyKeys() == 0 && response.getWarningsCount() == 0;
+      String text =
+          request.getDataset() + (whole ? ":" : ": " + response.getEmptyKeys() + " of its keys");
       target.printer(context).line(response, text + " declared empty");
       return;
     }
@@ -160,7 +162,7 @@ public final class DatasetCommand extends CommandGroup {
     @Option(
         names = "--empty",
         description =
-            "Record no update, but declare that the keys which the window lacks have no data. Starts only jobs that wait for them.")
+            "Record no update, but declare that the window's missing keys or outside deliveries have no data. Starts only jobs that wait for them.")
     private boolean empty;
 
     @Option(

@@ -119,8 +119,9 @@ public final class TriggerReasons {
   private String advice(Blocker blocker) {
     return (blocker.kind() == Blocker.Kind.FAILED && inboxes().findAny().isEmpty())
         ? blocker.describe(state.lineage(), visible)
-            + "; retry that run, or run: signalbox repair "
+            + "; run: signalbox repair "
             + job.name()
+            + ", or retry that run unless it has expired"
         : blocker.explain(job.name(), state, visible);
   }
 

@@ -56,6 +56,9 @@ final class EmptyWindows {
             own ->
                 keys.computeIfAbsent(own.writer().name(), _ -> new ArrayList<>()).add(own.key()));
     for (DataWindow window : windowsOf(step.state(), request)) {
+      if (Completeness.lacksDelivery(step.state(), request.dataset(), request.key(), window)) {
+        complete(step, Parts.empty(request.dataset(), request.key(), ""), window, 0);
+      }
       Pending empty = Pending.empty(request.dataset(), window);
       keys.forEach(
           (job, own) ->
@@ -109,7 +112,7 @@ final class EmptyWindows {
     return Optional.of(LongStream.range(first, first + count).mapToObj(sample::neighbor).toList());
   }
 
-  /** {@code share} names the dataset, the key and the job. */
+  /** {@code share} names the dataset, the key and the job, which is empty for outside data. */
   static void complete(Step<? extends TriggerView> step, Parts share, DataWindow window, long run) {
     TriggerView state = step.state();
     String dataset = share.dataset();
@@ -122,7 +125,9 @@ final class EmptyWindows {
     }
     boolean had = Completeness.has(state, dataset, share.key(), window, 0);
     var part = new Part(window, 0, run, false);
-    Versions.store(step, own.with(part, 0, state.recordingRules()));
+    if (!share.job().isEmpty() || !share.key().isEmpty()) {
+      Versions.store(step, own.with(part, 0, state.recordingRules()));
+    }
     if (isLeftToOthers(state, share, window)) {
       return;
     }

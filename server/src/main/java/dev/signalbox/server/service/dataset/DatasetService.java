@@ -168,12 +168,15 @@ public record DatasetService(RunFinder runs, Proposals proposals, QueryPool quer
       throw ApiErrors.runAgain("a large update has yet to reach all keys");
     }
     long keys = Completeness.abandoned(messages.facts(), name, key, window).count();
+    boolean outside = Completeness.lacksDelivery(messages.facts(), name, key, window);
     var _ = change(new DatasetRequest.DeclareEmpty(name, key, window));
     var response = UpdateDatasetResponse.newBuilder().setEmptyKeys((int) keys);
-    if (keys == 0) {
+    if (keys == 0 && !outside) {
       response.addWarnings(
-          "nothing has changed. If no key has data in this window, give the whole window of the job that waits. If a key has data that is not processed yet, run: signalbox repair "
-              + name);
+          messages.lineage().producersOf(name).isEmpty()
+              ? "nothing has changed, because the window has an update or a run, or the dataset has no such key"
+              : "nothing has changed. If the input of its job has no data, declare that dataset empty. If no key has data in this window, give the whole window of the job that waits. If data is not processed yet, run: signalbox repair "
+                  + name);
     }
     return response.build();
   }
