@@ -9,10 +9,12 @@ import java.time.DateTimeException;
 import java.time.LocalDate;
 import java.time.OffsetDateTime;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -372,6 +374,22 @@ public record DataWindow(Tick tick) {
             earliest.getOffset().getTotalSeconds(),
             start.getOffset().getTotalSeconds(),
             end.getOffset().getTotalSeconds()));
+  }
+
+  /** Empty unless this window consists of two to {@code max} whole windows like the sample. */
+  public List<DataWindow> splitLike(DataWindow sample, int max) {
+    Range all = range(sample.unitMs());
+    Range one = sample.range(sample.unitMs());
+    long count = all.length() / one.length();
+    long offset = all.from() - one.from();
+    if (count < 2
+        || count > max
+        || all.length() % one.length() != 0
+        || offset % one.length() != 0) {
+      return List.of();
+    }
+    long first = offset / one.length();
+    return LongStream.range(first, first + count).mapToObj(sample::neighbor).toList();
   }
 
   /** The calendar windows that this one overlaps, earliest first. */

@@ -6,9 +6,12 @@ import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 import dev.signalbox.core.dataset.ChangeDatasets;
 import dev.signalbox.core.dataset.Completeness;
 import dev.signalbox.core.dataset.DatasetRequest;
+import dev.signalbox.core.dataset.query.DatasetCalendar;
+import dev.signalbox.core.dataset.query.LongUpdates;
 import dev.signalbox.core.dataset.query.PartStates;
 import dev.signalbox.core.dataset.query.RepairPlan;
 import dev.signalbox.core.dataset.query.UnstartedKeys;
+import dev.signalbox.core.dataset.trigger.Gaps;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.registry.RegistryCommand;
 import dev.signalbox.core.schedule.BackfillOrder;
@@ -201,6 +204,36 @@ class KeylessUpdatesTest {
     assertThat(plan().runs()).isEmpty();
     update("sales", 21, key);
     assertThat(jobs(data)).containsExactly("bill", "total");
+  }
+
+  @Test
+  void theAdviceForAWeekNamesOnlyADayThatIsMissing() {
+    DatasetDriver data = new DatasetDriver(driver);
+    driver.register("{version: 2, name: bill, script: x, on: {all: sales}, produces: bills}");
+    driver.register("{version: 2, name: total, script: x, on: {all: bills}, window: 1w}");
+    List.of(16, 17, 19).forEach(day -> update("sales", day, ""));
+    data.drain();
+
+    DataWindow week = DataWindow.parse("2026-02-16", "2026-02-23").orElseThrow();
+    assertThat(new Gaps(driver.state, "", week).of("bills").command())
+        .endsWith("update sales --window 2026-02-18T00:00:00Z/2026-02-19T00:00:00Z");
+    assertThat(new LongUpdates(driver.state).warnings("sales", week, _ -> true))
+        .singleElement(STRING)
+        .contains("spans 7", "bill runs once");
+    assertThat(new LongUpdates(driver.state).warnings("bills", week, _ -> true)).isEmpty();
+  }
+
+  @Test
+  void thePageShowsTheKeysThatHaveFailedLast() {
+    DatasetDriver data = start(FeatureLevel.L7);
+    for (String key : List.of("a", "c", "b")) {
+      update("sales", 20, key);
+      driver.exit(data.oldest(), 1);
+    }
+
+    assertThat(new DatasetCalendar(driver.state, "bills").rows(2, 14))
+        .map(DatasetCalendar.Row::key)
+        .containsExactly("b", "c");
   }
 
   private void declareEmpty(String from, String to) {

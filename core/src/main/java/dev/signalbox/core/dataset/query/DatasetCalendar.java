@@ -190,13 +190,17 @@ public final class DatasetCalendar {
                 "; to include the earlier time, run: " + gap.command()));
   }
 
-  /**
-   * The last days of some keys. Keys with a failed or outdated run come first, then current ones.
-   */
+  /** The last days of some keys. The latest failures come first, then outdated and current keys. */
   public List<Row> rows(int keysMax, int daysMax) {
     PartIndex index = state.datasets().parts();
     Stream<String> failed =
-        state.datasets().holds().begunOn(dataset, "", null).filter(Hold::hasFailed).map(Hold::key);
+        state
+            .datasets()
+            .holds()
+            .begunOn(dataset, "", null)
+            .filter(Hold::hasFailed)
+            .sorted(Comparator.comparingLong(Hold::run).reversed())
+            .map(Hold::key);
     Stream<String> outdated =
         state.lineage().producersOf(dataset).stream().flatMap(index::outdatedRuns).map(Parts::key);
     List<DataWindow> last =

@@ -20,9 +20,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.LongStream;
 
 /** Completes windows for which there was nothing to write. That is not an update. */
 final class EmptyWindows {
@@ -89,27 +87,12 @@ final class EmptyWindows {
     return own.stream()
         .findFirst()
         .or(() -> whole.log().newest().map(PartLog::windowOf))
-        .flatMap(sample -> split(asked, sample))
+        .map(sample -> asked.splitLike(sample, DECLARED_MAX))
+        .filter(parts -> !parts.isEmpty())
         .orElse(List.of(asked))
         .stream()
         .map(each -> own.stream().filter(each::matches).findFirst().orElse(each))
         .toList();
-  }
-
-  /** Empty unless the window consists of whole windows like the sample. */
-  private static Optional<List<DataWindow>> split(DataWindow window, DataWindow sample) {
-    DataWindow.Range all = window.range(sample.unitMs());
-    DataWindow.Range one = sample.range(sample.unitMs());
-    long count = all.length() / one.length();
-    long offset = all.from() - one.from();
-    if (count < 2
-        || count > DECLARED_MAX
-        || all.length() % one.length() != 0
-        || offset % one.length() != 0) {
-      return Optional.empty();
-    }
-    long first = offset / one.length();
-    return Optional.of(LongStream.range(first, first + count).mapToObj(sample::neighbor).toList());
   }
 
   /** {@code share} names the dataset, the key and the job, which is empty for outside data. */

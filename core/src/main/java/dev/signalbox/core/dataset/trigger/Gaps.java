@@ -5,9 +5,12 @@ import dev.signalbox.core.dataset.Coverage;
 import dev.signalbox.core.dataset.DatasetFacts;
 import dev.signalbox.core.dataset.DeferredKeys;
 import dev.signalbox.core.dataset.OffTimes;
+import dev.signalbox.core.dataset.PartLog;
 import dev.signalbox.core.dataset.TriggerWindows;
+import dev.signalbox.core.dataset.Versions;
 import dev.signalbox.core.registry.DatasetCondition;
 import dev.signalbox.core.registry.RegisteredJob;
+import dev.signalbox.core.schedule.BackfillOrder;
 import dev.signalbox.core.schedule.DataWindow;
 import dev.signalbox.core.text.Quoting;
 import java.util.Comparator;
@@ -150,14 +153,25 @@ public record Gaps(DatasetFacts state, String key, DataWindow window) {
 
   private Gap unknown(String dataset) {
     boolean keyed = !key.isEmpty() && state.datasets().parts().isKeyed(dataset);
+    DataWindow missing =
+        state.recordingRules().marksPresumedParts() ? firstMissing(dataset) : window;
     return new Gap(
         Outlook.UNKNOWN,
         dataset,
         "signalbox dataset update %s --window %s/%s%s"
             .formatted(
                 dataset,
-                window.start(),
-                window.end(),
+                missing.start(),
+                missing.end(),
                 keyed ? " --key " + Quoting.quote(key) : ""));
+  }
+
+  /** One update for a weekly reader's whole window would start only one run of a daily one. */
+  private DataWindow firstMissing(String dataset) {
+    return Versions.whole(state, dataset).log().newest().map(PartLog::windowOf).stream()
+        .flatMap(sample -> window.splitLike(sample, BackfillOrder.TICKS_MAX).stream())
+        .filter(each -> !Completeness.has(state, dataset, key, each, 0))
+        .findFirst()
+        .orElse(window);
   }
 }

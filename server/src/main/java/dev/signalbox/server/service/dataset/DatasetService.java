@@ -18,6 +18,7 @@ import dev.signalbox.core.dataset.Completeness;
 import dev.signalbox.core.dataset.DatasetRequest;
 import dev.signalbox.core.dataset.Freshness;
 import dev.signalbox.core.dataset.Inbox;
+import dev.signalbox.core.dataset.query.LongUpdates;
 import dev.signalbox.core.dataset.query.TriggerReasons;
 import dev.signalbox.core.dataset.query.UnstartedKeys;
 import dev.signalbox.core.dataset.trigger.BlockedWaits;
@@ -138,6 +139,7 @@ public record DatasetService(RunFinder runs, Proposals proposals, QueryPool quer
     if (request.getEmpty()) {
       return declareEmpty(caller, content, request.getKey());
     }
+    List<String> spanned = longUpdate(caller, content);
     Decision decision =
         change(
             new DatasetRequest.Announce(
@@ -151,6 +153,7 @@ public record DatasetService(RunFinder runs, Proposals proposals, QueryPool quer
             DatasetMessages.of(caller, runs.replica())
                 .jobs(name, DatasetEdge.Kind.ON::equals)
                 .toList())
+        .addAllWarnings(spanned)
         .addAllWarnings(request.getKey().isEmpty() ? unstartedKeys(caller, content) : List.of())
         .build();
   }
@@ -179,6 +182,14 @@ public record DatasetService(RunFinder runs, Proposals proposals, QueryPool quer
                   + name);
     }
     return response.build();
+  }
+
+  private List<String> longUpdate(Caller caller, Announcement update) {
+    DataWindow window = update.window();
+    return window == null
+        ? List.of()
+        : new LongUpdates(DatasetMessages.of(caller, runs.replica()).facts())
+            .warnings(update.dataset(), window, job -> Roles.sees(caller, job));
   }
 
   private List<String> unstartedKeys(Caller caller, Announcement update) {
