@@ -14,11 +14,13 @@ import dev.signalbox.core.dataset.query.UnstartedKeys;
 import dev.signalbox.core.dataset.trigger.Gaps;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.registry.RegistryCommand;
+import dev.signalbox.core.report.Announcement;
 import dev.signalbox.core.schedule.BackfillOrder;
 import dev.signalbox.core.schedule.DataWindow;
 import dev.signalbox.core.schedule.ScheduleCommand;
 import dev.signalbox.jobfile.schedule.ScheduleTimes;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -234,6 +236,18 @@ class KeylessUpdatesTest {
     assertThat(new DatasetCalendar(driver.state, "bills").rows(2, 14))
         .map(DatasetCalendar.Row::key)
         .containsExactly("b", "c");
+  }
+
+  @Test
+  void aDayWithItsFirstHoursIsPartial() {
+    DataWindow first = DataWindow.parse("2026-02-19T01:00Z", "2026-02-19T02:00Z").orElseThrow();
+    for (int hour = 0; hour < 29; hour++) {
+      var content = new Announcement("clicks", first.shifted(hour), Map.of());
+      driver.apply(new ChangeDatasets(new DatasetRequest.Announce(content, "test", "")));
+    }
+
+    assertThat(new DatasetCalendar(driver.state, "clicks").days("").lastEntry().getValue().status())
+        .isEqualTo(PartStates.Status.PARTIAL);
   }
 
   private void declareEmpty(String from, String to) {

@@ -1,5 +1,6 @@
 package dev.signalbox.core.dataset.query;
 
+import dev.signalbox.core.dataset.Completeness;
 import dev.signalbox.core.dataset.Coverage;
 import dev.signalbox.core.dataset.DatasetFacts;
 import dev.signalbox.core.dataset.Hold;
@@ -85,8 +86,20 @@ public final class DatasetCalendar {
     return days;
   }
 
+  /**
+   * Hours that began on an earlier day are compared by date, and so seem to miss their last day.
+   */
+  private boolean hasBegun(String key, DataWindow day) {
+    return Completeness.coverages(state, dataset, key).stream()
+        .flatMap(coverage -> coverage.last().stream())
+        .anyMatch(last -> last.unitMs() < day.unitMs() && last.within(day).isPresent());
+  }
+
   private Day day(String key, DataWindow window) {
     PartStates.Status status = states.of(dataset, key, window);
+    if (status == PartStates.Status.MISSING && hasBegun(key, window)) {
+      status = PartStates.Status.PARTIAL;
+    }
     return new Day(
         window,
         status,
