@@ -36,6 +36,13 @@ public final class Holds {
 
   private static final WindowIndex<Hold> NONE = WindowIndex.empty(Hold::window, BY_RUN);
 
+  /** Ordered by the preference of {@link Hold#toReport}. */
+  private static final SortedTree<Hold> NO_REPORTS =
+      SortedTree.empty(
+          Comparator.comparingLong((Hold hold) -> hold.hasFailed() ? -hold.run() : Long.MIN_VALUE)
+              .thenComparing(WindowIndex.order(Hold::window, BY_RUN)));
+
+  private ByName<SortedTree<Hold>> reports = ByName.empty();
   private ByName<WindowIndex<Hold>> queued = ByName.empty();
   private ByName<WindowIndex<Hold>> begun = ByName.empty();
   private ByName<WindowIndex<Hold>> ofWholeJob = ByName.empty();
@@ -51,6 +58,7 @@ public final class Holds {
   /** Takes constant time, because all indexes are immutable. */
   Holds copy() {
     Holds copy = new Holds();
+    copy.reports = reports;
     copy.queued = queued;
     copy.begun = begun;
     copy.ofWholeJob = ofWholeJob;
@@ -134,6 +142,11 @@ public final class Holds {
    */
   public Stream<Hold> begunOn(String dataset, String key, @Nullable DataWindow window) {
     return find(begun, dataset, key, index -> near(index, window));
+  }
+
+  /** All of the dataset's begun writes: the active ones first, then the latest failures. */
+  public Stream<Hold> inReportOrder(String dataset) {
+    return reports.getOrDefault(dataset, NO_REPORTS).stream();
   }
 
   /** Like {@link #begunOn}, for whole runs. It includes queued ones. */
@@ -237,6 +250,12 @@ public final class Holds {
     find(hold).filter(old -> !old.job().equals(hold.job())).ifPresent(old -> change(old, true));
     SortedTree<Hold> others = find(hold).map(byKey::without).orElse(byKey);
     byKey = removed ? others : others.with(hold);
+    if (!hold.dataset().isEmpty()) {
+      SortedTree<Hold> own = reports.getOrDefault(hold.dataset(), NO_REPORTS);
+      own = find(hold).map(own::without).orElse(own);
+      own = (removed || hold.phase() == Hold.Phase.QUEUED) ? own : own.with(hold);
+      reports = reports.with(hold.dataset(), own.size() == 0 ? null : own);
+    }
     byRun = removed ? byRun.without(hold) : byRun.with(hold);
     if (hold.dataset().isEmpty()) {
       ofWholeJob = indexByKey(ofWholeJob, hold, removed);

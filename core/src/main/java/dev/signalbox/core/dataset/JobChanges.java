@@ -44,7 +44,7 @@ public final class JobChanges {
     } else if (facts || !earlier.trigger().isNone()) {
       datasets.inboxesOf(name).forEach(inbox -> DatasetsChanged.remove(step, inbox));
     }
-    boolean keepsRuns = keepsRuns(step.state(), name, job, before.get(former).orElse(null));
+    boolean keepsRuns = keepsRuns(step.state(), name, before, before.get(former).orElse(null));
     if (!keepsRuns) {
       removeRuns(step, name);
     }
@@ -79,17 +79,28 @@ public final class JobChanges {
 
   /** A deleted job's runs say whether its datasets are outdated, so they stay with those. */
   private static boolean keepsRuns(
-      DatasetView state, String name, @Nullable RegisteredJob job, @Nullable RegisteredJob old) {
+      DatasetView state, String name, JobRegistry before, @Nullable RegisteredJob old) {
     Datasets datasets = state.datasets();
+    RegisteredJob job = state.jobs().get(name).orElse(null);
     if (job == null) {
       return state.recordingRules().tracksFormerInputs()
-          && (datasets.writtenBy(name).findAny().isPresent() || !state.runsOf(name).isEmpty());
+          && (datasets.writtenBy(name).findAny().isPresent()
+              || !state.runsOf(name).isEmpty()
+              || hasUnrecordedWrites(state, name, datasets.lineage(before)));
     }
     String param = job.keys().param();
     return old != null
         ? param.equals(old.keys().param())
         : (datasets.formerInputs(name).filter(own -> own.keyParam().equals(param)).isPresent()
-            && datasets.writtenBy(name).anyMatch(state.lineage().outputsOf(name)::contains));
+            && (datasets.writtenBy(name).anyMatch(state.lineage().outputsOf(name)::contains)
+                || hasUnrecordedWrites(state, name, state.lineage())));
+  }
+
+  /** Below feature level 6, a dataset did not record its writers. */
+  private static boolean hasUnrecordedWrites(DatasetView state, String job, Lineage lineage) {
+    return lineage.outputsOf(job).stream()
+        .filter(dataset -> state.datasets().get(dataset).isPresent())
+        .anyMatch(dataset -> state.datasets().parts().shares(dataset).findAny().isEmpty());
   }
 
   /** Removes what is known of the job's runs. Returns the number of records. */

@@ -7,9 +7,13 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -141,6 +145,23 @@ public record PartLog(List<Chunk> chunks, long longestMs) {
 
   public Optional<Part> newest() {
     return chunks.isEmpty() ? Optional.empty() : Optional.of(chunks.getLast().parts().getLast());
+  }
+
+  /** The newest window of the length that most recent parts have. A tie goes to the shorter. */
+  public Optional<DataWindow> usual() {
+    List<DataWindow> recent =
+        chunks.subList(Math.max(0, chunks.size() - 2), chunks.size()).stream()
+            .flatMap(chunk -> chunk.parts().stream())
+            .map(PartLog::windowOf)
+            .toList();
+    Function<DataWindow, Long> length = each -> each.range(each.unitMs()).length() * each.unitMs();
+    Map<Long, Long> counts =
+        recent.stream().collect(Collectors.groupingBy(length, TreeMap::new, Collectors.counting()));
+    return recent.reversed().stream()
+        .min(
+            Comparator.comparingLong(
+                    (DataWindow each) -> -counts.getOrDefault(length.apply(each), 0L))
+                .thenComparing(length));
   }
 
   public Stream<Part> overlapping(DataWindow window) {

@@ -4,15 +4,18 @@ import dev.signalbox.core.job.DatasetKind;
 import dev.signalbox.core.machine.Step;
 import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.run.Origin;
+import dev.signalbox.core.run.Reuse;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunInputs;
 import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.run.Submission;
+import dev.signalbox.core.run.TaskDatasets;
 import dev.signalbox.core.schedule.DataWindow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -252,7 +255,11 @@ public final class Versions {
       OverwrittenRuns.mark(step, run, window, changed);
     }
     boolean outdated =
-        (!complete && before.filter(Part::outdated).isPresent()) || !changed.isEmpty();
+        before
+                .filter(
+                    part -> part.outdated() && (!complete || reusesOlderWrite(state, run, part)))
+                .isPresent()
+            || !changed.isEmpty();
     boolean replaces = complete && state.lineage().kindOfJob(name) == DatasetKind.SNAPSHOT;
     Parts next =
         old.with(
@@ -271,6 +278,16 @@ public final class Versions {
     if (!next.equals(old)) {
       store(step, next);
     }
+  }
+
+  /** Whether the run is a retry that relies on a write which an unrelated run has replaced. */
+  private static boolean reusesOlderWrite(DatasetView state, Run run, Part part) {
+    return state.recordingRules().tracksFormerInputs()
+        && part.run() != run.id().value()
+        && RunMetadata.of(run).carryover().runs().stream().allMatch(id -> id.value() < part.run())
+        && IntStream.range(0, run.tasks().size())
+            .filter(task -> TaskDatasets.produces(run, task).findAny().isPresent())
+            .anyMatch(task -> Reuse.resultOf(run, task).isPresent());
   }
 
   public static boolean followsItself(RegisteredJob job) {

@@ -29,6 +29,10 @@ public final class WindowIndex<T> {
   /** {@code ties} orders, and so distinguishes, items with equal windows. */
   public static <T> WindowIndex<T> empty(
       Function<T, @Nullable DataWindow> windowOf, Comparator<T> ties) {
+    return new WindowIndex<>(windowOf, SortedTree.empty(order(windowOf, ties)));
+  }
+
+  static <T> Comparator<T> order(Function<T, @Nullable DataWindow> windowOf, Comparator<T> ties) {
     Comparator<T> order =
         (one, other) -> {
           DataWindow first = windowOf.apply(one);
@@ -36,7 +40,7 @@ public final class WindowIndex<T> {
           int bySize = Integer.compare(sizeClass(first), sizeClass(second));
           return bySize != 0 ? bySize : DataWindow.ORDER.compare(first, second);
         };
-    return new WindowIndex<>(windowOf, SortedTree.empty(order.thenComparing(ties)));
+    return order.thenComparing(ties);
   }
 
   public SortedTree<T> items() {

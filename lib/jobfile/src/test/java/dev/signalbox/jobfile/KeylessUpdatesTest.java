@@ -214,6 +214,8 @@ class KeylessUpdatesTest {
     driver.register("{version: 2, name: bill, script: x, on: {all: sales}, produces: bills}");
     driver.register("{version: 2, name: total, script: x, on: {all: bills}, window: 1w}");
     List.of(16, 17, 19).forEach(day -> update("sales", day, ""));
+    var weekend = DatasetDriver.content("sales", "2026-02-21", "2026-02-23");
+    driver.apply(new ChangeDatasets(new DatasetRequest.Announce(weekend, "test", "")));
     data.drain();
 
     DataWindow week = DataWindow.parse("2026-02-16", "2026-02-23").orElseThrow();

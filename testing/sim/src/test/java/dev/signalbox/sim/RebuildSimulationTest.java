@@ -23,6 +23,16 @@ class RebuildSimulationTest {
         .contains("CUMULATIVE by BACKFILL", "long wait", "fresh result", "something to repair");
   }
 
+  /**
+   * Deleted consumers after an upgrade, over an empty day and a new key; a retry over a rewrite.
+   */
+  @ParameterizedTest
+  @ValueSource(longs = {438, 614, 1465, 555})
+  @Tag("slow")
+  void regressionSeeds(long seed) {
+    assertThat(Seeds.allPass("--rebuild", seed, 1)).isNotEmpty();
+  }
+
   /** Each range stays well below the timeout. */
   @ParameterizedTest
   @ValueSource(longs = {0, 1, 2, 3, 4, 5, 6, 7, 8, 9})

@@ -2,7 +2,6 @@ package dev.signalbox.core.dataset.query;
 
 import dev.signalbox.core.dataset.Completeness;
 import dev.signalbox.core.dataset.DatasetFacts;
-import dev.signalbox.core.dataset.PartLog;
 import dev.signalbox.core.dataset.TriggerWindows;
 import dev.signalbox.core.dataset.Versions;
 import dev.signalbox.core.registry.DatasetEdge;
@@ -18,8 +17,8 @@ public record LongUpdates(DatasetFacts state) {
     int windows =
         Versions.whole(state, dataset)
             .log()
-            .newest()
-            .map(part -> window.splitLike(PartLog.windowOf(part), BackfillOrder.TICKS_MAX).size())
+            .usual()
+            .map(usual -> window.splitLike(usual, BackfillOrder.TICKS_MAX).size())
             .orElse(0);
     return state.lineage().jobsOf(dataset, DatasetEdge.Kind.ON).stream()
         .filter(name -> windows > 0 && visible.test(name))

@@ -247,7 +247,9 @@ public final class PartStates extends JobWindows {
     Optional<DataWindow> newest =
         index.runs(job.name(), key).coverage().last().or(() -> Optional.ofNullable(read));
     if (newest.isEmpty() || !Versions.readsWhole(lineage, job.name(), input)) {
-      return open.findAny().isPresent() || isOutdated(input, key, read);
+      return open.findAny().isPresent()
+          || isOutdated(input, key, read)
+          || (read != null && index.isKeyed(input) && lacksShare(input, key, read));
     }
     return (read == null || !read.endsBefore(newest.get()))
         && (open.anyMatch(hold -> Versions.affects(hold.window(), newest.get()))

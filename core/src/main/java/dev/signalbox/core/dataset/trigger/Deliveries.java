@@ -11,6 +11,7 @@ import dev.signalbox.core.dataset.DeferredKeys.Kind;
 import dev.signalbox.core.dataset.FreshnessAlerts;
 import dev.signalbox.core.dataset.Inbox;
 import dev.signalbox.core.dataset.KeyLimits;
+import dev.signalbox.core.dataset.PartLog;
 import dev.signalbox.core.dataset.Pending;
 import dev.signalbox.core.dataset.PendingBudget;
 import dev.signalbox.core.dataset.TriggerWindows;
@@ -114,23 +115,47 @@ public final class Deliveries {
    */
   static void deliverEmpty(
       Step<? extends TriggerView> step, String dataset, String key, DataWindow window) {
-    TriggerView state = step.state();
-    Pending empty = Pending.empty(dataset, window);
-    for (String name : state.lineage().jobsOf(dataset, DatasetEdge.Kind.ON)) {
-      RegisteredJob job = state.jobs().get(name).orElseThrow();
-      DatasetCondition trigger = job.schedule().datasets().trigger();
-      List<String> alternatives = new ArrayList<>(trigger.datasets());
-      alternatives.removeAll(trigger.through(dataset).datasets());
-      if (!TriggerWindows.applyTo(job.schedule())
-          || state.lineage().outputsOf(name).isEmpty()
-          || Completeness.isLookup(state, trigger, dataset)
-          || !alternatives.stream()
-              .allMatch(other -> Completeness.has(state, other, key, window, 0))) {
-        continue;
-      }
-      List<String> keys = keysFor(state, job, key, window);
-      KeyBatches.apply(step, new DeferredKeys(Kind.TRIGGER_EMPTY, name, empty, 0, keys));
+    for (String name : step.state().lineage().jobsOf(dataset, DatasetEdge.Kind.ON)) {
+      deliverEmpty(step, step.state().jobs().get(name).orElseThrow(), dataset, key, window);
     }
+  }
+
+  private static void deliverEmpty(
+      Step<? extends TriggerView> step,
+      RegisteredJob job,
+      String dataset,
+      String key,
+      DataWindow window) {
+    TriggerView state = step.state();
+    DatasetCondition trigger = job.schedule().datasets().trigger();
+    List<String> alternatives = new ArrayList<>(trigger.datasets());
+    alternatives.removeAll(trigger.through(dataset).datasets());
+    if (TriggerWindows.applyTo(job.schedule())
+        && !state.lineage().outputsOf(job.name()).isEmpty()
+        && !Completeness.isLookup(state, trigger, dataset)
+        && alternatives.stream()
+            .allMatch(other -> Completeness.has(state, other, key, window, 0))) {
+      Pending empty = Pending.empty(dataset, window);
+      List<String> keys = keysFor(state, job, key, window);
+      KeyBatches.apply(step, new DeferredKeys(Kind.TRIGGER_EMPTY, job.name(), empty, 0, keys));
+    }
+  }
+
+  /** Passes on the empty windows that a job has missed while it lacked this input. */
+  static void deliverMissedEmpty(
+      Step<? extends TriggerView> step, String name, String dataset, String key) {
+    TriggerView state = step.state();
+    RegisteredJob job = state.jobs().get(name).orElse(null);
+    if (job == null || !job.schedule().datasets().trigger().datasets().contains(dataset)) {
+      return;
+    }
+    Coverage ran = state.datasets().parts().runs(name, key).coverage();
+    state.datasets().parts().seenBy(dataset, key).stream()
+        .flatMap(parts -> parts.log().all())
+        .filter(part -> part.version() == 0)
+        .map(PartLog::windowOf)
+        .filter(window -> ran.startsAfter(window).isEmpty() && !ran.covers(window))
+        .forEach(window -> deliverEmpty(step, job, dataset, key, window));
   }
 
   /** Makes a scheduled time wait in the job's inboxes, one for each key. */

@@ -86,7 +86,7 @@ final class EmptyWindows {
     }
     return own.stream()
         .findFirst()
-        .or(() -> whole.log().newest().map(PartLog::windowOf))
+        .or(whole.log()::usual)
         .map(sample -> asked.splitLike(sample, DECLARED_MAX))
         .filter(parts -> !parts.isEmpty())
         .orElse(List.of(asked))

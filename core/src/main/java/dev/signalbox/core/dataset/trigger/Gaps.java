@@ -5,7 +5,6 @@ import dev.signalbox.core.dataset.Coverage;
 import dev.signalbox.core.dataset.DatasetFacts;
 import dev.signalbox.core.dataset.DeferredKeys;
 import dev.signalbox.core.dataset.OffTimes;
-import dev.signalbox.core.dataset.PartLog;
 import dev.signalbox.core.dataset.TriggerWindows;
 import dev.signalbox.core.dataset.Versions;
 import dev.signalbox.core.registry.DatasetCondition;
@@ -168,7 +167,7 @@ public record Gaps(DatasetFacts state, String key, DataWindow window) {
 
   /** One update for a weekly reader's whole window would start only one run of a daily one. */
   private DataWindow firstMissing(String dataset) {
-    return Versions.whole(state, dataset).log().newest().map(PartLog::windowOf).stream()
+    return Versions.whole(state, dataset).log().usual().stream()
         .flatMap(sample -> window.splitLike(sample, BackfillOrder.TICKS_MAX).stream())
         .filter(each -> !Completeness.has(state, dataset, key, each, 0))
         .findFirst()

@@ -57,16 +57,13 @@ public final class InputChanges {
 
   private static void outdate(
       Step<? extends TriggerView> step, String job, FormerInputs.Input input) {
-    Datasets datasets = step.state().datasets();
-    if (datasets.lastNumber(input.dataset()) > input.version()) {
-      KeyBatches.apply(
-          step,
-          new DeferredKeys(
-              DeferredKeys.Kind.OUTDATE,
-              job,
-              Pending.empty(input.dataset(), null),
-              input.version() + 1,
-              datasets.parts().runs(job).map(Parts::key).toList()));
-    }
+    KeyBatches.apply(
+        step,
+        new DeferredKeys(
+            DeferredKeys.Kind.OUTDATE,
+            job,
+            Pending.empty(input.dataset(), null),
+            input.version() + 1,
+            step.state().datasets().parts().runs(job).map(Parts::key).toList()));
   }
 }

@@ -71,8 +71,10 @@ public final class KeyBatches {
         if (change.detail() == 0) {
           Versions.outdate(step, job, update.dataset(), keys, update.window());
         } else {
-          keys.forEach(
-              key -> Versions.outdateFrom(step, job, update.dataset(), key, change.detail()));
+          for (String key : keys) {
+            Versions.outdateFrom(step, job, update.dataset(), key, change.detail());
+            Deliveries.deliverMissedEmpty(step, job, update.dataset(), key);
+          }
         }
       }
       case TRIGGER, RECHECK, IGNORE, TRIGGER_EMPTY -> Deliveries.deliverTo(step, change, keys);

@@ -280,8 +280,7 @@ public final class Readiness {
     Optional<Blocker> pending = Optional.empty();
     while (!open.isEmpty()) {
       Source source = open.remove();
-      Optional<Hold> hold =
-          Hold.toReport(holdsOn(source).filter(each -> counts(each, source, input, present)));
+      Optional<Hold> hold = holdToReport(source, each -> counts(each, source, input, present));
       if (hold.isPresent()) {
         return hold.map(each -> blocker(each, input, window));
       }
@@ -321,6 +320,12 @@ public final class Readiness {
         .filter(_ -> hold.phase() == Hold.Phase.QUEUED)
         .map(job -> pending(job, input, window))
         .orElseGet(() -> Blocker.of(hold, input, window));
+  }
+
+  private Optional<Hold> holdToReport(Source source, Predicate<Hold> counts) {
+    return (source.window() == null && source.key().isEmpty())
+        ? state.datasets().holds().inReportOrder(source.dataset()).filter(counts).findFirst()
+        : Hold.toReport(holdsOn(source).filter(counts));
   }
 
   /** Each write replaces all of a snapshot, so it counts for every window once it has begun. */

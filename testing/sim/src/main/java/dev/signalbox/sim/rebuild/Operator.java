@@ -90,7 +90,10 @@ record Operator(Machine machine, Platform platform, Random random) {
 
   private void deleteDuringACorrection(Node node, int day) {
     RegisteredJob job = platform.job(node);
-    if (node.hasSchedule() || isBusy(job) || !state().recordingRules().tracksFormerInputs()) {
+    if (node.hasSchedule()
+        || isBusy(job)
+        || !hasBegun(node)
+        || !state().recordingRules().tracksFormerInputs()) {
       return;
     }
     note("delete", job.name());
@@ -136,7 +139,7 @@ record Operator(Machine machine, Platform platform, Random random) {
     }
   }
 
-  /** A job that skips its first day begins later, which is no gap. */
+  /** A job that skips its first day, or is deleted before it, begins later, which is no gap. */
   private boolean hasBegun(Node node) {
     return machine.checker().history().ended().stream()
             .filter(run -> platform.node(run).equals(node) && Platform.day(run) == 0)
