@@ -254,12 +254,11 @@ public final class Versions {
     if (!changed.isEmpty()) {
       OverwrittenRuns.mark(step, run, window, changed);
     }
+    if (before.filter(part -> part.outdated() && reusesOlderWrite(state, run, part)).isPresent()) {
+      return;
+    }
     boolean outdated =
-        before
-                .filter(
-                    part -> part.outdated() && (!complete || reusesOlderWrite(state, run, part)))
-                .isPresent()
-            || !changed.isEmpty();
+        (!complete && before.filter(Part::outdated).isPresent()) || !changed.isEmpty();
     boolean replaces = complete && state.lineage().kindOfJob(name) == DatasetKind.SNAPSHOT;
     Parts next =
         old.with(

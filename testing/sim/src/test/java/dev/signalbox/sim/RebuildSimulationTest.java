@@ -27,7 +27,7 @@ class RebuildSimulationTest {
    * Deleted consumers after an upgrade, over an empty day and a new key; a retry over a rewrite.
    */
   @ParameterizedTest
-  @ValueSource(longs = {438, 614, 1465, 555})
+  @ValueSource(longs = {438, 614, 1465, 555, 199})
   @Tag("slow")
   void regressionSeeds(long seed) {
     assertThat(Seeds.allPass("--rebuild", seed, 1)).isNotEmpty();
