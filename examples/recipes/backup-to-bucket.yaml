@@ -1,4 +1,5 @@
 version: 2
+strict: true
 schedule: "0 2 * * *"
 tasks:
   dump:

@@ -1,4 +1,5 @@
 version: 2
+strict: true
 schedule: "0 * * * *"
 datasource: shop
 replicate: {tables: "*", cursor: updated_at}

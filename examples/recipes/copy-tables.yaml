@@ -1,4 +1,5 @@
 version: 2
+strict: true
 tasks:
   copy:
     for-each: [sales, returns]

@@ -1,3 +1,4 @@
 version: 2
+strict: true
 load: api:orders.json
 into: {datasource: warehouse, table: orders, mode: replace}

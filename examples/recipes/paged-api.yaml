@@ -1,4 +1,5 @@
 version: 2
+strict: true
 http:
   via: api
   url: orders

@@ -1,4 +1,5 @@
 version: 2
+strict: true
 tasks:
   arrived:
     wait-for: {file: "partner:out/orders-${run.date}.csv", every: 10s}

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../job.schema.json
 version: 2
+strict: true
 description: Monthly weather figures, from a Python extract and dbt models.
 schedule: "0 3 * * *"
 retention: {runs: 24}

@@ -20,7 +20,7 @@ def report(frames: list[pd.DataFrame]) -> int:
     return sum(map(len, frames))
 
 
-@job(schedule="0 3 * * *")
+@job(schedule="0 3 * * *", strict=True)
 def weather(window_date: date, kinds: Sequence[str] = ("rain", "sun")) -> None:
     """Reports the warmest day for each kind of weather."""
     report(extract.map(kind=kinds, until=window_date))

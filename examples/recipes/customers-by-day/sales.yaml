@@ -1,5 +1,6 @@
 # One run for each customer and day. Running a day again replaces its rows.
 version: 2
+strict: true
 name: sales
 schedule: "0 3 * * *"
 window: 1d

@@ -1,5 +1,6 @@
 # Starts for each customer whose day is complete.
 version: 2
+strict: true
 name: statement
 on: {all: [sales]}
 key: customer

@@ -1,4 +1,5 @@
 version: 2
+strict: true
 assets: [orders.py, requirements.txt]
 python: orders.py
 connections: api

@@ -25,7 +25,7 @@ const PLACE = /(?:^|; )[\w./-]+:(\d+):(\d+): (?:SB-[A-Z]+-\d+: )?/;
 
 // On one line, because the server drops the indentation of scripts.
 const TEMPLATE =
-  'version: 2\ndescription: What this job does.\n# schedule: "0 3 * * *"\ntasks:\n  hello:\n    script: echo hello\n';
+  'version: 2\nstrict: true\ndescription: What this job does.\n# schedule: "0 3 * * *"\ntasks:\n  hello:\n    script: echo hello\n';
 
 /**
  * Adds the job's name after the line with the file's version.

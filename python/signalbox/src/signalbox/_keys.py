@@ -19,6 +19,7 @@ class Job(TypedDict, total=False):
     owner: str
     tags: str | Sequence[str]
     rules: Literal["0.4", "0.5", "0.6"]
+    strict: bool | Strict
     params: Mapping[str, object | Parameter]
     queue: str | float
     concurrency: int | str | Concurrency
@@ -106,6 +107,7 @@ class Job(TypedDict, total=False):
     lower_case_names: bool
     reads_vars: str | Sequence[str]
     sets_vars: str | Sequence[str]
+    secret_outputs: str | Sequence[str]
     looks_up: str | Sequence[str]
     pool: str | float | Pool
     grace: str | timedelta
@@ -125,7 +127,7 @@ class After(TypedDict, total=False):
 
 
 class Alerts(TypedDict, total=False):
-    on: Literal["failure", "recovery", "success", "late", "approval", "stale", "blocked", "check"] | Sequence[Literal["failure", "recovery", "success", "late", "approval", "stale", "blocked", "check"]]
+    on: Literal["failure", "recovery", "success", "late", "approval", "stale", "blocked", "check", "warning"] | Sequence[Literal["failure", "recovery", "success", "late", "approval", "stale", "blocked", "check", "warning"]]
     to: str | Sequence[str]
 
 
@@ -299,6 +301,7 @@ class Hook(TypedDict, total=False):
     lower_case_names: bool
     reads_vars: str | Sequence[str]
     sets_vars: str | Sequence[str]
+    secret_outputs: str | Sequence[str]
     looks_up: str | Sequence[str]
     pool: str | float | Pool
     priority: int
@@ -507,6 +510,10 @@ class SqlFile(TypedDict, total=False):
     file: str
 
 
+class Strict(TypedDict, total=False):
+    accept: str | Sequence[str]
+
+
 class TestConnection(TypedDict, total=False):
     via: object
 
@@ -615,6 +622,7 @@ class FunctionKeys(TypedDict, total=False):
     lower_case_names: bool
     reads_vars: str | Sequence[str]
     sets_vars: str | Sequence[str]
+    secret_outputs: str | Sequence[str]
     looks_up: str | Sequence[str]
     pool: str | float | Pool
     priority: int
@@ -667,7 +675,7 @@ class TaskTypes:
 
 
 NESTED: dict[str, dict[str, str]] = {
-    "job": {"params": "*parameter", "concurrency": "concurrency", "schedule": "schedule", "window": "window", "after": "after", "on": "on", "alerts": "alerts", "retention": "retention", "assets": "projectAssets", "defaults": "defaults", "tasks": "*task", "hooks": "hooks", "dbt": "dbt", "sql": "sqlFile", "load": "load", "replicate": "replicate", "into": "into", "wait-for": "waitFor", "http": "http", "notify": "notify", "list-files": "list-files", "test-connection": "test-connection", "transfer": "transfer", "watch-files": "watch-files", "identity": "identity", "retries": "retries", "exit-codes": "exitCodes", "repeat": "repeat", "checks": "*check", "pool": "pool", "limits": "limits", "container": "container"},
+    "job": {"strict": "strict", "params": "*parameter", "concurrency": "concurrency", "schedule": "schedule", "window": "window", "after": "after", "on": "on", "alerts": "alerts", "retention": "retention", "assets": "projectAssets", "defaults": "defaults", "tasks": "*task", "hooks": "hooks", "dbt": "dbt", "sql": "sqlFile", "load": "load", "replicate": "replicate", "into": "into", "wait-for": "waitFor", "http": "http", "notify": "notify", "list-files": "list-files", "test-connection": "test-connection", "transfer": "transfer", "watch-files": "watch-files", "identity": "identity", "retries": "retries", "exit-codes": "exitCodes", "repeat": "repeat", "checks": "*check", "pool": "pool", "limits": "limits", "container": "container"},
     "check": {"rows": "rowRange"},
     "defaults": {"identity": "identity", "retries": "retries", "exit-codes": "exitCodes", "pool": "pool", "limits": "limits", "container": "container"},
     "hook": {"dbt": "dbt", "sql": "sqlFile", "load": "load", "replicate": "replicate", "into": "into", "wait-for": "waitFor", "http": "http", "notify": "notify", "list-files": "list-files", "test-connection": "test-connection", "transfer": "transfer", "watch-files": "watch-files", "identity": "identity", "retries": "retries", "exit-codes": "exitCodes", "repeat": "repeat", "checks": "*check", "pool": "pool", "limits": "limits", "container": "container"},

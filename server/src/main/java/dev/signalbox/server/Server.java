@@ -249,7 +249,13 @@ public final class Server implements AutoCloseable {
     MembersService members = cluster.handlers();
     CredentialBroker credentials = security.credentials(rules);
     var workers =
-        new WorkerCalls(cluster, store.outputs(), rules::open, credentials, context.blocking());
+        new WorkerCalls(
+            cluster,
+            store.outputs(),
+            rules::open,
+            rules.secrets()::sealOutputs,
+            credentials,
+            context.blocking());
     context.ticker().every(ServerContext.ROUND_MS, workers::endSilent);
     security.observe(listeners.dispatcher());
     security.observe(services);

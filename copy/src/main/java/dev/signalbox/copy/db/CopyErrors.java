@@ -33,4 +33,8 @@ public final class CopyErrors {
   public static ExtendedException failed(String problem) {
     return new ExtendedException(ErrorCode.COPY_FAILED, problem);
   }
+
+  public static ExtendedException warned() {
+    return failed("the job is strict, so the warning has stopped the copy");
+  }
 }

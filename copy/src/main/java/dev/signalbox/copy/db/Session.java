@@ -20,6 +20,7 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -169,6 +170,13 @@ public final class Session {
 
   public void log(String line) {
     log.line(line);
+  }
+
+  /** Stops the copy of a strict job before its commit. {@code notes} are not logged yet. */
+  public void requireNoWarning(Collection<String> notes) {
+    if (log.failsTask(notes)) {
+      throw CopyErrors.warned();
+    }
   }
 
   /** The name of a temporary table. Not for MySQL, where it is in an ordinary schema. */

@@ -187,6 +187,7 @@ public final class DriverLoad implements AutoCloseable {
           WarningCode.COPY_NO_STAGING.prefix()
               + "the rows are written straight into the table, because a staging table cannot be created: "
               + target.reason(e));
+      session.requireNoWarning(List.of());
       return false;
     }
     scratch.add(table);

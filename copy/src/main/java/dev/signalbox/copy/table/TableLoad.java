@@ -377,6 +377,7 @@ public final class TableLoad implements AutoCloseable {
       session.log("An earlier attempt has appended its rows already, so this one adds none.");
       return appends.earlier().orElseThrow();
     }
+    session.requireNoWarning(notes);
     moveStaged(rows);
     // MySQL's swap is no part of the transaction.
     boolean swapsLater = route == Route.SWAP && session.product() == Product.MYSQL;
@@ -401,6 +402,7 @@ public final class TableLoad implements AutoCloseable {
     }
     appends.add(outputs);
     TargetName.warnIfMoved(session, spec.table(), target);
+    session.requireNoWarning(notes);
     if (swapsLater) {
       replacement.commit();
       policy.record(session, target);

@@ -159,6 +159,9 @@ final class CopyFiles implements Closeable {
   }
 
   void publish(Path partial) throws IOException {
+    if (context.log().failsTask(List.of())) {
+      throw CopyErrors.warned();
+    }
     if (!context.order().uploads()) {
       Files.move(
           partial, context.workdir().resolve(spec.artifact()), StandardCopyOption.ATOMIC_MOVE);

@@ -71,6 +71,7 @@ record DriverCopy(Session session, DriverLoad load, LoadPolicy policy) {
           WarningCode.COPY_NO_STAGING.prefix()
               + "without a staging table, the checks run only after the copy.");
     }
+    session.requireNoWarning(List.of());
     Map<String, String> published = load.publish(outputs, deleted);
     policy.record(session, load.target());
     return published;

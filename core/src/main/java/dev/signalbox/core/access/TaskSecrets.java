@@ -14,7 +14,10 @@ import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.run.TaskDatasets;
+import dev.signalbox.core.value.SecretOutput;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -67,11 +70,16 @@ public record TaskSecrets(
     SourceLogin target = targetOf(run, task, all);
     List<Connection> connections = TaskConnections.of(run, task, all);
     Set<String> names = names(run.taskSpec(task), source, target, connections);
-    if (names.isEmpty() && connections.isEmpty() && source.equals(SourceLogin.NONE)) {
+    Map<String, String> values = secretOutputs(run, task);
+    boolean writesSecrets = !run.taskSpec(task).get(TaskOption.SECRET_OUTPUTS).isEmpty();
+    if (names.isEmpty()
+        && values.isEmpty()
+        && !writesSecrets
+        && connections.isEmpty()
+        && source.equals(SourceLogin.NONE)) {
       return NONE;
     }
     String namespace = namespaceOf(run, task);
-    Map<String, String> values = new TreeMap<>();
     for (String name : names) {
       String fullName = FullName.in(namespace, name);
       all.get(Kind.SECRET, fullName).ifPresent(secret -> values.put(name, secret.text()));
@@ -82,6 +90,26 @@ public record TaskSecrets(
       }
     }
     return new TaskSecrets(namespace, values, source, target, connections);
+  }
+
+  /** The secret outputs among the task's inputs, if this run or one that it retries wrote them. */
+  private static Map<String, String> secretOutputs(Run run, int task) {
+    Map<String, String> found = new TreeMap<>();
+    TaskSpec spec = run.taskSpec(task);
+    if (spec.needs().isEmpty()
+        && spec.parent().isEmpty()
+        && spec.get(TaskOption.SECRET_OUTPUTS).isEmpty()) {
+      return found;
+    }
+    List<RunId> earlier = RunMetadata.of(run).carryover().runs();
+    run.inputs(task).encoded().values().stream()
+        .flatMap(text -> SecretOutput.in(text).stream())
+        .filter(
+            each ->
+                each.run() == run.id().value()
+                    || earlier.stream().anyMatch(id -> id.value() == each.run()))
+        .forEach(each -> found.put(each.key(), each.ciphertext()));
+    return found;
   }
 
   /** These secrets of a namespace, without any that do not exist. */

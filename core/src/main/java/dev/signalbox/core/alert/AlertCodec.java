@@ -19,8 +19,10 @@ public final class AlertCodec {
   private static final TaggedFields.Field SERVER = ALERT_FIELDS.field(1, Feature.SERVER_ALERTS);
   private static final TaggedFields.Field METADATA = ALERT_FIELDS.field(2, Feature.JOB_METADATA);
 
+  private static final TaggedFields.Field WORK = ALERT_FIELDS.field(3, Feature.FAILURES);
   private static final TaggedFields.Schema FAILURE_FIELDS = new TaggedFields.Schema();
   private static final TaggedFields.Field GROUP = FAILURE_FIELDS.field(1, Feature.KEYED_FAILURES);
+  private static final TaggedFields.Field UNTOLD = FAILURE_FIELDS.field(2, Feature.FAILURES);
 
   private AlertCodec() {}
 
@@ -72,6 +74,9 @@ public final class AlertCodec {
       if (!each.metadata().equals(JobMetadata.NONE)) {
         fields.put(METADATA, each.metadata()::write);
       }
+      if (!each.work().isEmpty() || each.unresolved().count() > 0) {
+        fields.put(WORK, value -> each.unresolved().write(value.string(each.work())));
+      }
       fields.write(out);
       out.u8(each.event().ordinal()).string(each.job()).varint(each.run());
       out.varint(each.timeMs()).string(each.detail());
@@ -92,6 +97,7 @@ public final class AlertCodec {
     List<Incident> incidents = new ArrayList<>();
     for (int count = in.count(in.remaining()); count > 0; count--) {
       TaggedFields fields = TaggedFields.read(in, ALERT_FIELDS);
+      Optional<ByteReader> work = fields.get(WORK);
       incidents.add(
           new Incident(
               in.oneOf(AlertEvent.values()),
@@ -100,17 +106,25 @@ public final class AlertCodec {
               in.varint(),
               in.string(),
               fields.get(SERVER).map(ByteReader::string).orElse(""),
-              fields.get(METADATA).map(JobMetadata::read).orElse(JobMetadata.NONE)));
+              fields.get(METADATA).map(JobMetadata::read).orElse(JobMetadata.NONE),
+              work.map(ByteReader::string).orElse(""),
+              work.map(Unresolved::read).orElse(Unresolved.NONE)));
     }
     return new Digest(number, sinceMs, counts, incidents);
   }
 
   public static void write(Failing failing, ByteWriter out) {
+    TaggedFields fields = new TaggedFields();
     if (!failing.group().isEmpty() || !failing.tick().isEmpty()) {
-      new TaggedFields()
-          .put(GROUP, value -> value.string(failing.group()).string(failing.tick()))
-          .write(out);
+      fields.put(GROUP, value -> value.string(failing.group()).string(failing.tick()));
     }
+    if (failing.lastRun() > 0) {
+      fields.put(
+          UNTOLD,
+          value ->
+              value.varint(failing.lastRun()).varint(failing.untold()).varint(failing.dueMs()));
+    }
+    fields.write(out);
     out.string(failing.job()).varint(failing.sinceMs());
     out.varint(failing.runs()).varint(failing.toldMs());
   }
@@ -126,10 +140,20 @@ public final class AlertCodec {
   }
 
   private static Failing readFailing(ByteReader in) {
-    Optional<ByteReader> more = TaggedFields.read(in, FAILURE_FIELDS).get(GROUP);
+    TaggedFields fields = TaggedFields.read(in, FAILURE_FIELDS);
+    Optional<ByteReader> more = fields.get(GROUP);
+    Optional<ByteReader> last = fields.get(UNTOLD);
     String group = more.map(ByteReader::string).orElse("");
     String tick = more.map(ByteReader::string).orElse("");
     return new Failing(
-        in.string(), group, in.varint(), in.count(Integer.MAX_VALUE), in.varint(), tick);
+        in.string(),
+        group,
+        in.varint(),
+        in.count(Integer.MAX_VALUE),
+        in.varint(),
+        tick,
+        last.map(ByteReader::varint).orElse(0L),
+        last.map(from -> from.count(Integer.MAX_VALUE)).orElse(0),
+        last.map(ByteReader::varint).orElse(0L));
   }
 }

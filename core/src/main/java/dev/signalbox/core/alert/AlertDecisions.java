@@ -25,8 +25,9 @@ public final class AlertDecisions {
 
   /** Finalizes the alert messages that are due, so that the leader can send them. */
   public static void close(Step<? extends AlertView> step) {
-    Alerts alerts = step.state().alerts();
-    if (alerts.nextDueMs() <= step.state().timeMs()) {
+    if (step.state().alerts().nextDueMs() <= step.state().timeMs()) {
+      WorkAlerts.remind(step);
+      Alerts alerts = step.state().alerts();
       step.emit(new AlertsChanged(alerts.closed(step.state().timeMs())));
     }
   }

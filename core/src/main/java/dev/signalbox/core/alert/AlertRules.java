@@ -5,6 +5,11 @@ import dev.signalbox.core.run.Run;
 
 /** Rules for grouping a job's failures, and for abandoning an alert's delivery. */
 public class AlertRules {
+  /** Whether the state records unresolved failures, which alerts then follow. */
+  public boolean tracksFailures() {
+    return true;
+  }
+
   /** Creates a failure streak that contains only this run. */
   public Failing failureOf(Run run) {
     String tick = run.submission().params().getOrDefault("tick", "");

@@ -1,7 +1,6 @@
 package dev.signalbox.core.alert;
 
 import dev.signalbox.core.codec.Hashes;
-import dev.signalbox.core.collect.ByName;
 import dev.signalbox.core.expression.JobParameters;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.level.Feature;
@@ -25,16 +24,15 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The immutable alert state: each channel's pending messages, and the failing jobs. A job alerts
- * when it starts to fail and when it recovers, with occasional reminders in between. Nothing is
- * recorded if there is no channel.
+ * The immutable alert state: each channel's pending messages, and the failing jobs. Nothing is
+ * recorded if there is no channel. From feature level 7 on, {@link WorkAlerts} decides on the
+ * failures of registered jobs.
  */
 public final class Alerts {
-  public static final Alerts NONE = new Alerts(List.of(), ByName.empty(), List.of());
+  public static final Alerts NONE = new Alerts(List.of(), Streaks.NONE, List.of());
 
   private static final int DETAIL_CHARS_MAX = 500;
 
@@ -47,13 +45,13 @@ public final class Alerts {
    */
   private static final int GROUPS_MAX = 1_000;
 
-  private static final String BACKFILL = "backfill ";
+  static final String BACKFILL = "backfill ";
 
   private final List<Outbox> outboxes;
-  private final ByName<Failing> failing;
+  private final Streaks failing;
   private final List<String> serversDown;
 
-  private Alerts(List<Outbox> outboxes, ByName<Failing> failing, List<String> serversDown) {
+  private Alerts(List<Outbox> outboxes, Streaks failing, List<String> serversDown) {
     this.outboxes = List.copyOf(outboxes);
     this.failing = failing;
     this.serversDown = List.copyOf(serversDown);
@@ -74,12 +72,12 @@ public final class Alerts {
 
   /** The jobs whose last run has failed. */
   public Collection<Failing> failing() {
-    return failing.after("");
+    return failing.byName().after("");
   }
 
   /** When the next message is due, by the Raft log's clock; {@code Long.MAX_VALUE} if none is. */
   public long nextDueMs() {
-    long first = Long.MAX_VALUE;
+    long first = failing.firstUntold().map(Failing::dueMs).orElse(Long.MAX_VALUE);
     for (Outbox box : outboxes) {
       first = Math.min(first, box.dueMs());
     }
@@ -101,25 +99,22 @@ public final class Alerts {
 
   /** Forgets the failures of jobs that are no longer registered. */
   public Alerts without(Collection<String> jobs) {
-    return failing.size() == 0 || jobs.isEmpty()
+    return jobs.isEmpty()
         ? this
-        : new Alerts(
-            outboxes,
-            failing.with(
-                Map.of(),
-                jobs.stream().flatMap(job -> groups(job).stream()).map(Failing::name).toList()),
-            serversDown);
+        : with(failing.without(jobs.stream().flatMap(job -> failing.of(job, "")).toList()));
   }
 
-  private List<Failing> groups(String job) {
-    List<Failing> groups = new ArrayList<>(Stream.ofNullable(failing.get(job)).toList());
-    for (Failing next : failing.after(job)) {
-      if (!next.job().equals(job)) {
-        break;
-      }
-      groups.add(next);
-    }
-    return groups;
+  Streaks streaks() {
+    return failing;
+  }
+
+  Alerts with(Streaks other) {
+    return new Alerts(outboxes, other, serversDown);
+  }
+
+  /** Updates what the messages that are still open say about the job. */
+  Alerts with(String job, Unresolved now) {
+    return changed(box -> box.with(job, now));
   }
 
   /** Records the end of a run that will not be retried. {@code nowMs} is log entry time. */
@@ -192,7 +187,7 @@ public final class Alerts {
   }
 
   public int failingCount() {
-    return failing.size();
+    return failing.byName().size();
   }
 
   /** The ids of the servers whose failure has been reported, and whose recovery has not. */
@@ -218,7 +213,7 @@ public final class Alerts {
   }
 
   /** Reports a run of an unregistered job to the channels that have {@code everyRun} set. */
-  private Alerts ofUnregisteredJob(Incident incident, long nowMs) {
+  Alerts ofUnregisteredJob(Incident incident, long nowMs) {
     return enqueue(
         box ->
             box.channel().everyRun() && incident.event().isIn(box.channel().on()) ? incident : null,
@@ -226,15 +221,14 @@ public final class Alerts {
   }
 
   private Alerts failed(Run run, Failing newStreak, RegisteredJob job, long nowMs) {
-    @Nullable Failing before = failing.get(newStreak.name());
+    @Nullable Failing before = failing.get(newStreak.job(), newStreak.group());
     Failing now = before == null ? newStreak : before.again(run.endedMs(), newStreak.tick());
-    List<Failing> others = before == null ? groups(newStreak.job()) : List.of();
-    List<String> forgotten =
+    List<Failing> others = before == null ? failing.of(newStreak.job(), "").toList() : List.of();
+    List<Failing> forgotten =
         others.size() < GROUPS_MAX
             ? List.of()
-            : List.of(Collections.min(others, Comparator.comparingLong(Failing::toldMs)).name());
-    Alerts after =
-        new Alerts(outboxes, failing.with(Map.of(now.name(), now), forgotten), serversDown);
+            : List.of(Collections.min(others, Comparator.comparingLong(Failing::toldMs)));
+    Alerts after = with(failing.with(now).without(forgotten));
     if (before != null && now.toldMs() == before.toldMs()) {
       return after;
     }
@@ -250,17 +244,14 @@ public final class Alerts {
   private Alerts succeeded(Run run, Failing newStreak, RegisteredJob job, long nowMs) {
     Incident success = incident(AlertEvent.SUCCESS, run, "");
     List<Failing> ended =
-        groups(newStreak.job()).stream().filter(each -> recovers(run, newStreak, each)).toList();
+        failing.of(newStreak.job(), "").filter(each -> recovers(run, newStreak, each)).toList();
     if (ended.isEmpty()) {
       return enqueue(List.of(success), job, nowMs);
     }
     Failing before = ended.getFirst();
     String detail =
         "after %d failed since %s".formatted(before.runs(), Instant.ofEpochMilli(before.sinceMs()));
-    return new Alerts(
-            outboxes,
-            failing.with(Map.of(), ended.stream().map(Failing::name).toList()),
-            serversDown)
+    return with(failing.without(ended))
         .enqueue(List.of(incident(AlertEvent.RECOVERY, run, detail), success), job, nowMs);
   }
 
@@ -283,7 +274,7 @@ public final class Alerts {
         : before.group().equals(newStreak.group());
   }
 
-  private static Incident incident(AlertEvent event, Run run, String detail) {
+  static Incident incident(AlertEvent event, Run run, String detail) {
     return incident(event, run, run.endedMs(), detail);
   }
 
@@ -294,7 +285,7 @@ public final class Alerts {
   }
 
   /** Queues for each channel the first incident that it wants. A deleted job is null. */
-  private Alerts enqueue(List<Incident> incidents, @Nullable RegisteredJob job, long nowMs) {
+  Alerts enqueue(List<Incident> incidents, @Nullable RegisteredJob job, long nowMs) {
     JobAlerts own = job == null ? JobAlerts.NONE : job.alerts();
     return enqueue(
         box -> {
@@ -346,8 +337,10 @@ public final class Alerts {
 
   /** Restores the alert state from a snapshot. */
   static Alerts restored(List<Outbox> outboxes, Collection<Failing> failing) {
-    Map<String, Failing> byJob = new TreeMap<>();
-    failing.forEach(each -> byJob.put(each.name(), each));
-    return new Alerts(outboxes, ByName.<Failing>empty().with(byJob, List.of()), List.of());
+    Streaks all = Streaks.NONE;
+    for (Failing streak : failing) {
+      all = all.with(streak);
+    }
+    return new Alerts(outboxes, all, List.of());
   }
 }

@@ -54,8 +54,27 @@ public record Digest(long number, long sinceMs, List<Integer> counts, List<Incid
     List<Incident> first = new ArrayList<>(incidents);
     if (before < OF_A_KIND_MAX) {
       first.add(incident);
+    } else if (incident.isPartialRecovery()) {
+      // A message that only counts it would read as if nothing were left to do.
+      first.stream()
+          .filter(each -> each.event() == AlertEvent.RECOVERY && !each.isPartialRecovery())
+          .findFirst()
+          .ifPresent(whole -> first.set(first.indexOf(whole), incident));
     }
     return new Digest(0, isEmpty() ? nowMs : sinceMs, more, first);
+  }
+
+  /** Brings the job's failures and recoveries up to date. */
+  Digest with(String job, Unresolved now) {
+    List<Incident> current =
+        incidents.stream()
+            .map(
+                each ->
+                    (each.job().equals(job) && AlertEvent.USUAL.contains(each.event()))
+                        ? each.with(each.work(), now)
+                        : each)
+            .toList();
+    return new Digest(number, sinceMs, counts, current);
   }
 
   Digest closed(long nowMs) {

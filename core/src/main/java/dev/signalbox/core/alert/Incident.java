@@ -12,6 +12,7 @@ import dev.signalbox.core.registry.JobMetadata;
  * @param detail why a run failed, or what preceded a recovery
  * @param server the id of the affected server, or empty
  * @param metadata the job's metadata at that time, so that a resent message is identical
+ * @param work the run's window, key, file or parameters; may be empty
  */
 public record Incident(
     AlertEvent event,
@@ -20,7 +21,9 @@ public record Incident(
     long timeMs,
     String detail,
     String server,
-    JobMetadata metadata) {
+    JobMetadata metadata,
+    String work,
+    Unresolved unresolved) {
   /** Marks {@code server} as a cluster component instead of an id, as in {@code :backup}. */
   public static final String COMPONENT = ":";
 
@@ -29,7 +32,7 @@ public record Incident(
 
   public Incident(
       AlertEvent event, String job, long run, long timeMs, String detail, String server) {
-    this(event, job, run, timeMs, detail, server, JobMetadata.NONE);
+    this(event, job, run, timeMs, detail, server, JobMetadata.NONE, "", Unresolved.NONE);
   }
 
   public Incident(AlertEvent event, String job, long run, long timeMs, String detail) {
@@ -46,6 +49,19 @@ public record Incident(
   }
 
   Incident with(JobMetadata other) {
-    return new Incident(event, job, run, timeMs, detail, server, other);
+    return new Incident(event, job, run, timeMs, detail, server, other, work, unresolved);
+  }
+
+  Incident ofJob(String name) {
+    return new Incident(event, name, run, timeMs, detail, server, metadata, work, unresolved);
+  }
+
+  public Incident with(String piece, Unresolved others) {
+    return new Incident(event, job, run, timeMs, detail, server, metadata, piece, others);
+  }
+
+  /** Whether a job works again, although some of its failures are unresolved. */
+  public boolean isPartialRecovery() {
+    return event == AlertEvent.RECOVERY && unresolved.count() > 0;
   }
 }

@@ -36,6 +36,10 @@ public record Outbox(
     return new Outbox(channel, gathering.with(incident, nowMs), owed, closedMs, deliveredMs, error);
   }
 
+  Outbox with(String job, Unresolved now) {
+    return new Outbox(channel, gathering.with(job, now), owed, closedMs, deliveredMs, error);
+  }
+
   /** When to finalize the next message, by the Raft log's clock. Never while one is undelivered. */
   long dueMs() {
     return gathering.isEmpty() || !owed.isEmpty()

@@ -14,6 +14,7 @@ import dev.signalbox.core.request.Requests;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunEvent;
 import dev.signalbox.core.run.RunState;
+import dev.signalbox.core.run.StrictRuns;
 import dev.signalbox.core.run.Task;
 import dev.signalbox.core.run.TaskRef;
 import dev.signalbox.core.run.TaskState;
@@ -114,9 +115,10 @@ final class Assignments {
     if (run.state() == RunState.QUEUED) {
       step.emit(new RunEvent.RunStarted(run.id(), state.clockMs()));
     }
-    Optional<String> full = AttemptBudget.beforeStart(state, run, task);
-    if (full.isPresent()) {
-      step.rulesOf(run.id()).reject(task, full.get());
+    Optional<String> problem =
+        AttemptBudget.beforeStart(state, run, task).or(() -> StrictRuns.beforeStart(run, task));
+    if (problem.isPresent()) {
+      step.rulesOf(run.id()).reject(task, problem.get());
       return;
     }
     if (!TaskStateDecisions.read(step, run, task)) {

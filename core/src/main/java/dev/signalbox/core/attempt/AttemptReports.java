@@ -14,6 +14,7 @@ import dev.signalbox.core.run.Requeue;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunRules;
 import dev.signalbox.core.run.StopCause;
+import dev.signalbox.core.run.StrictRuns;
 import dev.signalbox.core.run.TaskRef;
 import dev.signalbox.core.run.WorkerId;
 import dev.signalbox.core.submission.TaskEvents;
@@ -106,6 +107,7 @@ public final class AttemptReports {
     Run run = step.state().run(key.run()).orElseThrow();
     Outcome checked = AttemptBudget.afterEnd(step.state(), run, report);
     checked = TaskStateDecisions.checked(step.state(), run, task, checked);
+    checked = StrictRuns.judge(run, task, checked);
     checked = TaskVariables.set(step, run, task, checked);
     checked = TaskEvents.send(step, run, task, report.events(), checked);
     // Look the run up by id, because the variable "run" may be stale: the events sent above can

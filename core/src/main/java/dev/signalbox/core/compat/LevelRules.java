@@ -37,6 +37,7 @@ public record LevelRules(
           new OldValues.Level3(),
           new OldValues.Level4(),
           new OldValues.Level5(),
+          new OldValues.Level6(),
           new ValueRules());
   private static final List<FlowRules> FLOW =
       List.of(
@@ -92,7 +93,13 @@ public record LevelRules(
           new ReadinessRules());
   private static final List<AlertRules> ALERTS =
       List.of(
-          new OldAlerts.Level2(), new OldAlerts.Level2(), new OldAlerts.Level3(), new AlertRules());
+          new OldAlerts.Level2(),
+          new OldAlerts.Level2(),
+          new OldAlerts.Level3(),
+          new OldAlerts.Level6(),
+          new OldAlerts.Level6(),
+          new OldAlerts.Level6(),
+          new AlertRules());
   private static final List<AccessRules> ACCESS =
       List.of(
           new OldAccess.Level2(),

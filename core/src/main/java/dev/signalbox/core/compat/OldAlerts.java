@@ -8,7 +8,14 @@ import dev.signalbox.core.run.Run;
 final class OldAlerts {
   private OldAlerts() {}
 
-  static class Level3 extends AlertRules {
+  static class Level6 extends AlertRules {
+    @Override
+    public boolean tracksFailures() {
+      return false;
+    }
+  }
+
+  static class Level3 extends Level6 {
     /** All runs of a job share one failure state, backfills included. */
     @Override
     public Failing failureOf(Run run) {

@@ -18,7 +18,14 @@ import java.util.Optional;
 final class OldValues {
   private OldValues() {}
 
-  static final class Level5 extends ValueRules {
+  static class Level6 extends ValueRules {
+    @Override
+    public boolean tellsWhetherJobRan() {
+      return false;
+    }
+  }
+
+  static final class Level5 extends Level6 {
     @Override
     public boolean passesNullToJson() {
       return false;

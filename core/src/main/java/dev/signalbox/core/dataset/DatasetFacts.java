@@ -1,5 +1,6 @@
 package dev.signalbox.core.dataset;
 
+import dev.signalbox.core.failure.Failures;
 import dev.signalbox.core.registry.JobRegistry;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.schedule.Backfills;
@@ -18,6 +19,8 @@ public interface DatasetFacts {
   Backfills backfills();
 
   long clockMs();
+
+  Failures failures();
 
   RecordingRules recordingRules();
 

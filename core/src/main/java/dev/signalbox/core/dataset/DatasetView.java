@@ -1,6 +1,7 @@
 package dev.signalbox.core.dataset;
 
 import dev.signalbox.core.alert.AlertView;
+import dev.signalbox.core.failure.Failures;
 import dev.signalbox.core.schedule.Backfill;
 import dev.signalbox.core.schedule.DataWindow;
 import dev.signalbox.core.schedule.Plan;
@@ -14,6 +15,9 @@ import java.util.Optional;
 public interface DatasetView extends DatasetFacts, ScheduleView, AlertView {
   @Override
   Datasets datasets();
+
+  @Override
+  Failures failures();
 
   @Override
   default Optional<Plan> plan(String job) {

@@ -1,6 +1,7 @@
 package dev.signalbox.core.dataset;
 
 import dev.signalbox.core.collect.ByName;
+import dev.signalbox.core.failure.Failures;
 import dev.signalbox.core.registry.JobRegistry;
 import dev.signalbox.core.schedule.Backfills;
 import dev.signalbox.core.schedule.Plan;
@@ -15,6 +16,7 @@ public record FrozenFacts(
     ByName<Plan> plans,
     Backfills backfills,
     long clockMs,
+    Failures failures,
     RecordingRules recordingRules,
     Lineage lineage,
     Runnable atCheckpoint)
@@ -27,6 +29,7 @@ public record FrozenFacts(
         state.plans().frozen(),
         state.backfills(),
         state.clockMs(),
+        state.failures(),
         state.recordingRules(),
         new CachedLineage(state.lineage()),
         atCheckpoint);

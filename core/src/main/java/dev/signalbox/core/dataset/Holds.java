@@ -93,6 +93,13 @@ public final class Holds {
     return byRun.from(each -> each.run() < run).takeWhile(each -> each.run() == run).toList();
   }
 
+  public boolean hasFailed(long run) {
+    return byRun
+        .from(each -> each.run() < run)
+        .takeWhile(each -> each.run() == run)
+        .anyMatch(Hold::hasFailed);
+  }
+
   public List<Hold> ofRun(long run, String dataset) {
     return byRun
         .from(

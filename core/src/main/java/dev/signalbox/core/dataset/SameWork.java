@@ -20,7 +20,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a later run does the work of a failed one. Only that, or a user, ends a failure.
+ * Decides whether a later write lets consumers stop waiting for a failed one. Whether the failure
+ * is resolved is for {@code Repair} to say.
  */
 public final class SameWork {
   private SameWork() {}

@@ -18,6 +18,11 @@ public class Release04Values extends ValueRules {
   }
 
   @Override
+  public boolean tellsWhetherJobRan() {
+    return false;
+  }
+
+  @Override
   public ValueRules of(JobRules job) {
     return this;
   }

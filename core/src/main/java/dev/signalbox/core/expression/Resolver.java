@@ -5,6 +5,7 @@ import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.text.Quoting;
+import dev.signalbox.core.value.SecretOutput;
 import dev.signalbox.core.value.TypedValue;
 import dev.signalbox.core.value.ValueType;
 import dev.signalbox.core.value.Values;
@@ -140,6 +141,11 @@ public final class Resolver {
   }
 
   public boolean holds(String condition) throws ExpressionException {
+    if (values().encoded().values().stream().anyMatch(text -> text.contains(SecretOutput.NAME))) {
+      for (Expression each : Condition.references(condition, expressions)) {
+        requireNoSecret(each.path(), scope.find(ValueNames.key(each.name(sources))));
+      }
+    }
     return Condition.parse(condition, expressions).holds(this);
   }
 
@@ -168,6 +174,9 @@ public final class Resolver {
     }
     List<String> fields =
         Stream.of(path.substring(name.length()).split("\\.", -1)).skip(1).toList();
+    if (!fields.isEmpty() || !expression.filters().isEmpty()) {
+      requireNoSecret(name, found);
+    }
     boolean keepsNull =
         nullable
             || (scope.rules().passesNullToJson()
@@ -200,6 +209,15 @@ public final class Resolver {
       throw new ExpressionException(path + " contains a NUL character");
     }
     return value;
+  }
+
+  /** Only a worker has the value, so the state machine can do no more than pass it on. */
+  private static void requireNoSecret(String name, Optional<TypedValue> value)
+      throws ExpressionException {
+    if (value.filter(each -> !SecretOutput.in(each.text()).isEmpty()).isPresent()) {
+      throw new ExpressionException(
+          name + " is secret, so only a task's env, params, SQL or request can use it");
+    }
   }
 
   private Optional<TypedValue> field(

@@ -147,4 +147,9 @@ public class ValueRules {
   public boolean resolvesVariables() {
     return true;
   }
+
+  /** Whether a nested job has the output {@code ran}. */
+  public boolean tellsWhetherJobRan() {
+    return true;
+  }
 }

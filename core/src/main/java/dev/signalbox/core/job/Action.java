@@ -310,6 +310,11 @@ public sealed interface Action {
       settings = Bounds.copy(settings);
     }
 
+    /** Whether the task deletes the files that it reads, which every type calls {@code move}. */
+    public boolean removesFiles() {
+      return Boolean.parseBoolean(settings.get("move"));
+    }
+
     @Override
     public Action map(UnaryOperator<String> change) {
       return new Extension(kind, TreeMaps.mapValues(settings, change));

@@ -4,6 +4,7 @@ import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.codec.TaggedFields;
 import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.warning.Strictness;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -305,6 +306,17 @@ public final class TaskOption<T> implements Comparable<TaskOption<?>> {
   /** Whether the job's file has a version that release 0.5 lacked, if nothing else shows that. */
   public static final TaskOption<Boolean> NEWER_FILE = flag(74, Feature.JOB_ORIGINS);
 
+  public static final TaskOption<Strictness> STRICT =
+      of(
+          75,
+          Feature.STRICT_JOBS,
+          Strictness.NONE,
+          in -> new Strictness(in.strings()),
+          (own, out) -> out.strings(own.words(), own.words().size()));
+
+  /** The outputs that are encrypted, and masked in logs. */
+  public static final TaskOption<List<String>> SECRET_OUTPUTS = texts(76, Feature.SECRET_OUTPUTS);
+
   /** The options that an upgrade sets, rather than a job file. Later versions inherit them. */
   static final List<TaskOption<Boolean>> MARKS =
       List.of(PREDATES_LEVEL_5, PREDATES_LEVEL_6, PLAIN_RESULTS, NEWER_FILE);
@@ -383,7 +395,9 @@ public final class TaskOption<T> implements Comparable<TaskOption<?>> {
   /** Whether release 0.5 could not store the task, as with the defaults of job file version 2. */
   static boolean needsLevel6(TaskSpec task) {
     return stored(task).keySet().stream()
-        .filter(option -> !MARKS.contains(option) && !option.equals(RULES))
+        .filter(
+            option ->
+                !MARKS.contains(option) && !List.of(RULES, STRICT, SECRET_OUTPUTS).contains(option))
         .anyMatch(option -> !option.field.feature().predatesLevel6());
   }
 

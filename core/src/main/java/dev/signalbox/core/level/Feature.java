@@ -170,7 +170,11 @@ public enum Feature {
   /** At earlier levels, approvals and timers need a worker that has their labels, and slots. */
   PASSIVE_WAITS(FeatureLevel.L7, "approvals and timers on any server"),
   EMPTY_KEYS(FeatureLevel.L7, "declaring the keys of a window empty"),
-  WARNINGS(FeatureLevel.L7, "the warnings of tasks");
+  WARNINGS(FeatureLevel.L7, "the warnings of tasks"),
+  FAILURES(FeatureLevel.L7, "alerts for each piece of work"),
+  WARNING_ALERTS(FeatureLevel.L7, "the alert \"warning\""),
+  STRICT_JOBS(FeatureLevel.L7, "\"strict\""),
+  SECRET_OUTPUTS(FeatureLevel.L7, "\"secret-outputs\"");
 
   private final FeatureLevel since;
   private final String description;

@@ -8,9 +8,9 @@ import java.util.Optional;
 
 /** The job events that can cause alerts. Ordinals are part of the disk format: only append. */
 public enum AlertEvent {
-  /** A run has failed, and the one before had not. */
+  /** A piece of work has failed. */
   FAILURE,
-  /** A run has succeeded, and the one before had failed. */
+  /** A series of failures has ended, or the last one is resolved. */
   RECOVERY,
   SUCCESS,
   /** A run takes longer than its job expects, or has missed its deadline. */
@@ -22,7 +22,9 @@ public enum AlertEvent {
   /** A run of the job cannot start, because a run that it depends on has failed. */
   BLOCKED,
   /** A check of a dataset has failed. */
-  CHECK;
+  CHECK,
+  /** A run has a warning whose code is new for its job. */
+  WARNING;
 
   /** The default events to alert on. */
   public static final List<AlertEvent> USUAL = List.of(FAILURE, RECOVERY);
@@ -42,6 +44,7 @@ public enum AlertEvent {
       case STALE -> Optional.of(Feature.DATASETS);
       case BLOCKED -> Optional.of(Feature.READINESS);
       case CHECK -> Optional.of(Feature.CHECKS);
+      case WARNING -> Optional.of(Feature.WARNING_ALERTS);
     };
   }
 

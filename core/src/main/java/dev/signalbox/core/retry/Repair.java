@@ -14,8 +14,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether later runs have resolved a run's failure. Only this class decides that, however the runs
- * were started.
+ * Whether later runs have resolved a run's failure. Only {@link #redoes} decides that, for the list
+ * of runs, alerts and datasets.
  *
  * @param repairedBy the first successful run for the same data; null while a resource is unreleased
  * @param supersededBy otherwise, the latest run for the same data that was not cancelled
@@ -46,15 +46,12 @@ public record Repair(
     while (later.hasNext() && !(open.isEmpty() && (succeeded != null || !hasFailed(run)))) {
       Work next = later.next();
       open.keySet().removeAll(next.effects().released());
-      boolean isRetry =
+      boolean descends =
           next.retried() != null
               && retries.contains(next.retried())
-              && (!run.purpose().isNamed() || next.purpose().hasTimeOf(run.purpose()))
+              && keepsTime(next, run)
               && retries.add(next.id());
-      if (hasFailed(run)
-          && succeeded == null
-          && !next.partial()
-          && (isRetry ? !hasOtherState(next, run) : repeats(next, run))) {
+      if (hasFailed(run) && succeeded == null && redoes(next, run, descends)) {
         succeeded = next.state() == RunState.SUCCEEDED ? next.id() : null;
         latest = next.state() == RunState.CANCELLED ? latest : next.id();
       }
@@ -68,6 +65,23 @@ public record Repair(
         null, latest, Teardowns.names(open), abandoned || (hasFailed(run) && !open.isEmpty()));
   }
 
+  /** Whether the later run does the work of the failed one, and so resolves it by succeeding. */
+  public static boolean redoes(Work later, Work failed) {
+    return later.id().value() > failed.id().value()
+        && redoes(later, failed, failed.id().equals(later.retried()));
+  }
+
+  private static boolean redoes(Work later, Work failed, boolean descends) {
+    boolean isRetry =
+        (descends || later.family().contains(failed.id())) && keepsTime(later, failed);
+    return !later.partial() && (isRetry ? !hasOtherState(later, failed) : repeats(later, failed));
+  }
+
+  private static boolean keepsTime(Work retry, Work failed) {
+    return retry.purpose().key() == failed.purpose().key()
+        && (!failed.purpose().isNamed() || retry.purpose().hasTimeOf(failed.purpose()));
+  }
+
   /** The ways in which a run that resolves this failure can have been started. */
   public static Set<Cause> causes(Work run) {
     Set<Cause> causes = EnumSet.complementOf(EnumSet.of(Cause.SESSION));
@@ -75,7 +89,8 @@ public record Repair(
     // once. Excluding scheduled runs, by far the most numerous, shortens the search.
     if (run.purpose().kind() != Work.Kind.SYNC
         && run.purpose().kind() != Work.Kind.CATCHING_UP
-        && (run.cause() == Cause.SCHEDULE || run.purpose().tickMs() < 0)) {
+        && (run.cause() == Cause.SCHEDULE
+            || (run.purpose().tickMs() < 0 && !run.purpose().isNamed()))) {
       causes.removeAll(List.of(Cause.SCHEDULE, Cause.EMPTY_POLL));
     }
     return causes;
@@ -102,6 +117,7 @@ public record Repair(
     // the failed run advanced. Otherwise it skips the data that the failed run left unfinished.
     if (then.kind() == Work.Kind.QUERY
         || now.kind() != then.kind()
+        || now.key() != then.key()
         || failed.effects().tookFile()
         || (later.effects().declined() && !failed.effects().declined())
         || !later.effects().started().containsAll(failed.effects().advanced())) {
@@ -114,12 +130,11 @@ public record Repair(
       return now.inputs() == then.inputs() && (now.tickMs() < 0 || now.tickMs() >= then.tickMs());
     }
     if (then.isNamed()) {
-      // If the failed run had default parameters or was part of a backfill, any run for the same
-      // scheduled time counts. Job dependencies ("after") and "backfill --only" match runs the same
-      // way.
+      // Other parameters may be the fix of a run with the defaults, and a backfill's may only tune
+      // it. Two different sets of parameters are two pieces of work.
       boolean anyInputs =
           then.kind() == Work.Kind.REGISTERED
-              && (then.inputs() == 0 || failed.cause() == Cause.BACKFILL);
+              && (then.inputs() == 0 || (failed.cause() == Cause.BACKFILL && now.inputs() == 0));
       return now.isNamed() && now.hasTimeOf(then) && (anyInputs || now.inputs() == then.inputs());
     }
     boolean byHand = later.cause() == Cause.MANUAL || later.cause() == Cause.RETRY;

@@ -23,6 +23,7 @@ import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.run.TaskOutcomes;
 import dev.signalbox.core.run.TaskState;
 import dev.signalbox.core.run.Teardowns;
+import dev.signalbox.core.schedule.DataWindow;
 import dev.signalbox.core.taskstate.TaskStateDecisions;
 import dev.signalbox.core.text.Times;
 import dev.signalbox.core.value.Values;
@@ -35,7 +36,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -43,11 +43,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * A compact, cacheable summary of a run's purpose and outcome.
  *
+ * @param family the earlier runs in its tree of retries
  * @param partial whether the run leaves out tasks that have not succeeded
  */
 public record Work(
     RunId id,
     @Nullable RunId retried,
+    List<RunId> family,
     RunState state,
     Cause cause,
     boolean partial,
@@ -69,17 +71,40 @@ public record Work(
    * Identifies the data that a run processes.
    *
    * @param tickMs its scheduled time, or -1
-   * @param window a hash of its window's bounds; 0 if it has none
+   * @param bounds a hash of its window's bounds; 0 if it has none
    * @param implied whether the scheduled time was not given, and defaulted to the latest one
-   * @param inputs a hash of its other inputs that are not defaults; 0 if it has none
+   * @param key a hash of its key; 0 if it has none
+   * @param params a hash of its other parameters that are not defaults; 0 if it has none
+   * @param inputs like {@code params}, but includes the dataset updates that it reads
    */
-  public record Purpose(Kind kind, long tickMs, long window, boolean implied, long inputs) {
-    boolean isNamed() {
-      return tickMs >= 0 && !implied;
+  public record Purpose(
+      Kind kind,
+      long tickMs,
+      long bounds,
+      @Nullable DataWindow window,
+      boolean implied,
+      long key,
+      long params,
+      long inputs) {
+    /** Whether the run was asked for a certain time or window. */
+    public boolean isNamed() {
+      return (tickMs >= 0 || bounds != 0 || window != null) && !implied;
     }
 
+    /** Whether this run's time is that of the other, or its window contains the other's. */
     boolean hasTimeOf(Purpose other) {
-      return tickMs == other.tickMs || (window != 0 && window == other.window);
+      if ((tickMs >= 0 && tickMs == other.tickMs) || (bounds != 0 && bounds == other.bounds)) {
+        return true;
+      }
+      DataWindow part = other.window;
+      if (window == null || part == null) {
+        return tickMs == other.tickMs && !isNamed() && !other.isNamed();
+      }
+      // Two scheduled windows can have the same dates, as with a daily window every hour.
+      return ((tickMs < 0 || other.tickMs < 0) && window.matches(part))
+          || (window.lengthMs() > part.lengthMs()
+              && window.through(part).matches(window)
+              && window.includes(part));
     }
   }
 
@@ -98,6 +123,11 @@ public record Work(
       Set<Teardowns.Resource> released,
       boolean declined,
       boolean tookFile) {
+    /** Whether a later run of the same job cannot get the data that this one has left. */
+    public boolean hasTakenData() {
+      return tookFile || !advanced.isEmpty();
+    }
+
     private static final Effects NONE =
         new Effects(Set.of(), Set.of(), Map.of(), Set.of(), false, false);
 
@@ -106,17 +136,17 @@ public record Work(
     }
   }
 
-  /** {@code removesFiles} says whether an extension's task deletes the files that it reads. */
-  public static Work of(Run run, Predicate<Action.Extension> removesFiles) {
+  public static Work of(Run run) {
     Origin origin = run.submission().origin();
     return new Work(
         run.id(),
         origin.retried(),
+        origin.details().carryover().runs(),
         run.state(),
         run.submission().cause(),
         origin.scope() == Origin.Scope.PART,
         purpose(run),
-        effects(run, tookFile(run, removesFiles)));
+        effects(run, tookFile(run)));
   }
 
   private static Purpose purpose(Run run) {
@@ -125,21 +155,19 @@ public record Work(
     JobSpec job = submission.spec();
     Action first = job.tasks().getFirst().action();
     boolean single = origin.version() == 0 && job.tasks().size() == 1 && origin.hasWholeJob();
-    Map<String, String> inputs = new TreeMap<>(ValueNames.ofWork(submission.values()));
-    Map<String, String> window = new TreeMap<>();
+    Map<String, String> bounds = new TreeMap<>();
     for (String bound : List.of("window_start", "window_end")) {
-      Times.parse(inputs.getOrDefault(bound, ""), ZoneOffset.UTC)
-          .ifPresent(ms -> window.put(bound, Long.toString(ms)));
+      Times.parse(submission.values().text(bound).orElse(""), ZoneOffset.UTC)
+          .ifPresent(ms -> bounds.put(bound, Long.toString(ms)));
     }
-    inputs.keySet().removeAll(ValueNames.OF_SCHEDULE);
-    if (origin.version() > 0) {
-      inputs.entrySet().removeAll(job.params().entrySet());
-    }
+    String key = origin.details().inputs().key();
+    Map<String, String> inputs = ownParams(submission);
     // An ad hoc command's job is named after its program alone. Include the whole command line, so
     // that runs with different arguments do not count as the same work.
     ActionCodec.command(first)
         .filter(_ -> single)
         .ifPresent(argv -> inputs.put(" command", argv.toString()));
+    long params = Bases.hashOf(inputs);
     RunDetails.Updates updates = origin.details().updates();
     if (updates != null
         && submission.tickMs().isEmpty()
@@ -157,9 +185,26 @@ public record Work(
     return new Purpose(
         query ? Kind.QUERY : kind,
         submission.tickMs().orElse(-1),
-        Bases.hashOf(window),
+        Bases.hashOf(bounds),
+        DataWindow.ofRun(submission.params()).orElse(null),
         origin.impliedWindow(),
+        key.isEmpty() ? 0 : Bases.hashOf(Map.of("", key)),
+        params,
         Bases.hashOf(inputs));
+  }
+
+  /** The run's parameters without its time, its key and its job's defaults. */
+  public static Map<String, String> ownParams(Submission run) {
+    Map<String, String> params = new TreeMap<>(ValueNames.ofWork(run.values()));
+    params.keySet().removeAll(ValueNames.OF_SCHEDULE);
+    if (run.origin().version() > 0) {
+      params.entrySet().removeAll(run.spec().params().entrySet());
+    }
+    String key = run.origin().details().inputs().key();
+    if (!key.isEmpty()) {
+      params.values().remove(key);
+    }
+    return params;
   }
 
   private static boolean catchesUp(JobSpec job) {
@@ -212,14 +257,14 @@ public record Work(
         started, advanced, Teardowns.unreleased(run), Teardowns.released(run), declined, tookFile);
   }
 
-  private static boolean tookFile(Run run, Predicate<Action.Extension> removesFiles) {
+  private static boolean tookFile(Run run) {
     return run.submission().values().has(ValueNames.FILE_VERSION)
         && IntStream.range(0, run.tasks().size())
             .filter(task -> run.task(task).state() == TaskState.SUCCEEDED)
             .anyMatch(
                 task ->
                     run.taskSpec(task).action() instanceof Action.Extension extension
-                        && removesFiles.test(extension));
+                        && extension.removesFiles());
   }
 
   /** The tasks upstream of any task that failed, or was skipped because of a failure. */

@@ -103,7 +103,8 @@ record AttemptRules(Run run, int task, long nowMs, RunContext context) {
         tries < spec.attemptsMax()
             && hasRoom()
             && !codes.noRetry().contains(exitCode)
-            && !hasFailedCheck(spec, outcome);
+            && !hasFailedCheck(spec, outcome)
+            && !StrictRuns.hasFailed(outcome);
     if (retries && context.rules().flow().forbidsRetry(spec, outcome)) {
       return new Next.End(TaskState.FAILED, describe(outcome) + CommittedSql.NOT_RETRIED);
     }

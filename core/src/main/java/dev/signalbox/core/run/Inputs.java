@@ -33,6 +33,7 @@ import java.util.stream.Collectors;
  */
 public record Inputs(Run run, ValueRules rules) {
   private static final String ITEM = "each";
+  private static final String RAN = "ran";
 
   Resolver resolver(int task, List<Parameter> ofNestedJob) {
     return resolver(run.taskSpec(task), of(task), ofNestedJob);
@@ -159,6 +160,7 @@ public record Inputs(Run run, ValueRules rules) {
     String prefix = ValueNames.outputsOf(name);
     all.putText(prefix + "state", stateOf(source));
     addOutputs(source, prefix, all);
+    addWhetherRan(source, prefix, all);
     if (run.taskSpec(source).action() instanceof Action.Sql
         && run.taskSpec(source).get(TaskOption.TYPED_VALUES)) {
       all.markColumns(prefix);
@@ -173,6 +175,26 @@ public record Inputs(Run run, ValueRules rules) {
         }
       }
     }
+  }
+
+  /** An output of the same name wins, because older jobs may have one. */
+  private void addWhetherRan(int source, String prefix, Values.Builder all) {
+    TaskSpec spec = run.taskSpec(source);
+    if (rules.tellsWhetherJobRan()
+        && spec.action() instanceof Action.NestedJob
+        && !all.has(prefix + RAN)) {
+      all.put(prefix + RAN, new TypedValue(Boolean.toString(hasRun(source)), ValueType.BOOLEAN));
+    }
+  }
+
+  private boolean hasRun(int task) {
+    TaskSpec spec = run.taskSpec(task);
+    return spec.standsForOthers()
+        ? run.spec().tasks().needs(task).stream()
+            .filter(part -> run.enclosing(part) == task)
+            .anyMatch(this::hasRun)
+        : (run.task(task).state() == TaskState.SUCCEEDED
+            || (run.task(task).state() == TaskState.FAILED && run.task(task).last().isPresent()));
   }
 
   private void addOutputs(int source, String prefix, Values.Builder all) {
@@ -204,6 +226,9 @@ public record Inputs(Run run, ValueRules rules) {
       rules.addOutputs(all, ValueNames.outputsOf(need), outputs(needed));
       String known =
           ValueNames.outputsOf(need.startsWith(nested) ? need.substring(nested.length()) : need);
+      if (asked.contains(known + RAN)) {
+        addWhetherRan(needed, ValueNames.outputsOf(need), all);
+      }
       // Also include the dependency's state if it explains why an output is missing.
       boolean explains =
           run.task(needed).state() != TaskState.SUCCEEDED

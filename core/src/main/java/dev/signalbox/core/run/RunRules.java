@@ -178,7 +178,7 @@ public final class RunRules {
   public void attemptEnded(int task, Outcome reported, double random) {
     Outcome outcome =
         new AttemptRules(run, task, nowMs, context)
-            .recorded(reported)
+            .recorded(StrictRuns.judge(run, task, reported))
             .withOutputBytes(reported.outputBytes());
     warn(task, outcome);
     Outcome stored = context.rules().flow().stored(run, outcome);
@@ -203,6 +203,7 @@ public final class RunRules {
     if (!outcome.warnings().isEmpty()
         && context.rules().flow().recordsWarnings()
         && (outcome.state() == AttemptState.SUCCEEDED
+            || StrictRuns.hasFailed(outcome)
             || spec.get(TaskOption.EXIT_CODES).skip().contains(outcome.exitCode()))) {
       Submission warned =
           RunMetadata.warnedByTasks(
@@ -426,6 +427,11 @@ public final class RunRules {
     }
     // Skipped tasks alone do not fail the run.
     boolean succeeded = IntStream.range(0, run.tasks().size()).noneMatch(run::failsRun);
+    Optional<String> warning = StrictRuns.problem(run);
+    if (succeeded && warning.isPresent()) {
+      emit(new RunEvent.RunEnded(run.id(), RunState.FAILED, warning.get(), nowMs));
+      return;
+    }
     // A stop request that came too late does not override a success.
     RunState end =
         succeeded

@@ -2,6 +2,8 @@ package dev.signalbox.core.state;
 
 import dev.signalbox.core.access.Bindings;
 import dev.signalbox.core.attempt.AttemptCommand;
+import dev.signalbox.core.dataset.DatasetsChanged;
+import dev.signalbox.core.dataset.Hold;
 import dev.signalbox.core.dataset.JobChanges;
 import dev.signalbox.core.dataset.Profile;
 import dev.signalbox.core.dataset.ScheduleChange;
@@ -109,6 +111,8 @@ final class CommandStep implements Step<State> {
       if (!rules.boundsGrowth()) {
         new Leftovers(this).upgraded();
       }
+    } else if (event instanceof DatasetsChanged(Hold hold, boolean removed) && removed) {
+      new FailureDecisions(this).writeEnded(hold);
     } else if (event instanceof ScheduleEvent.TickQueued(String job, Tick tick)) {
       Deliveries.queue(this, job, tick);
     } else if (event instanceof ScheduleEvent.TicksFound found && !found.ticks().isEmpty()) {
@@ -152,6 +156,7 @@ final class CommandStep implements Step<State> {
     if (run.state().terminal()) {
       ended.add(run);
       DatasetDecisions.runEnded(this, run);
+      new FailureDecisions(this).ended(run);
       wakeups.runEnded(run);
       discardWorkingCopies(run.spec().name());
       new Leftovers(this).ran(run.spec().name());

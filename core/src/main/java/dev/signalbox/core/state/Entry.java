@@ -23,6 +23,7 @@ import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteReader.MalformedException;
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.dataset.ChangeDatasets;
+import dev.signalbox.core.failure.ForgetFailures;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.machine.ClusterCommand;
@@ -87,6 +88,7 @@ public record Entry(long timeMs, List<Command> commands) {
           SetTaskState::read,
           ClearJobState::read,
           ChangeNote::read,
+          ForgetFailures::read,
           ChangeDatasets::read,
           ChangeTogether::read,
           (tag, in) -> ChangeSettings.read(tag, in, SETTINGS));

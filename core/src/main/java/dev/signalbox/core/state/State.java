@@ -18,6 +18,8 @@ import dev.signalbox.core.dataset.DatasetsChanged;
 import dev.signalbox.core.dataset.WindowCompleted;
 import dev.signalbox.core.dataset.trigger.ReadinessRules;
 import dev.signalbox.core.dataset.trigger.TriggerView;
+import dev.signalbox.core.failure.Failures;
+import dev.signalbox.core.failure.FailuresChanged;
 import dev.signalbox.core.job.JobOrigin;
 import dev.signalbox.core.job.JobRules;
 import dev.signalbox.core.job.JobSpec;
@@ -117,6 +119,7 @@ public final class State implements AttemptView, TriggerView, LineageView, Setti
   private volatile Backfills backfills = Backfills.NONE;
   private volatile SharedValues values = SharedValues.NONE;
   private volatile Alerts alerts = Alerts.NONE;
+  private volatile Failures failures = Failures.NONE;
   private volatile Settings settings = Settings.NONE;
   private volatile AuthState auth = AuthState.NONE;
   private volatile LevelHistory levels;
@@ -314,6 +317,11 @@ public final class State implements AttemptView, TriggerView, LineageView, Setti
   }
 
   @Override
+  public Failures failures() {
+    return failures;
+  }
+
+  @Override
   public Settings settings() {
     return settings;
   }
@@ -395,6 +403,7 @@ public final class State implements AttemptView, TriggerView, LineageView, Setti
       case RegistryEvent.JobRenamed(String from, String to) -> {
         plans.copy(from, to);
         results.copy(from, to);
+        failures = failures.renamed(from, to);
       }
       case RegistryEvent.TickReplaced(String job, long tickMs) -> plans.done(job, tickMs);
       case RegistryEvent.TicksSkipped(String job) -> plans.skipUntil(job, clockMs());
@@ -403,6 +412,7 @@ public final class State implements AttemptView, TriggerView, LineageView, Setti
       case ValueEvent.ValueGone(SharedValue gone) -> changeValue(gone, true);
       case SettingsChanged e -> changeSettings(e);
       case AlertsChanged(Alerts after) -> alerts = after;
+      case FailuresChanged e -> failures = e.failures();
       case DatasetsChanged e -> {
         datasets.change(e.record(), e.removed());
         plans.datasetChanged(e.record().name());
@@ -535,7 +545,9 @@ public final class State implements AttemptView, TriggerView, LineageView, Setti
             : run.spec().name();
     readyQueues.ended(run);
     results.record(run, this);
-    alerts = alerts.ended(run, jobs, timeMs, alertRules());
+    if (!alertRules().tracksFailures() || run.submission().origin().version() == 0) {
+      alerts = alerts.ended(run, jobs, timeMs, alertRules());
+    }
     if (run.submission().cause() == Cause.SCHEDULE) {
       plans.ended(job);
     }
@@ -670,7 +682,7 @@ public final class State implements AttemptView, TriggerView, LineageView, Setti
 
     @Override
     public long overheadBytes() {
-      return FAILURE_BYTES * alerts.failingCount() + lineageOutbox.bytes();
+      return FAILURE_BYTES * alerts.failingCount() + failures.bytes() + lineageOutbox.bytes();
     }
 
     @Override

@@ -15,6 +15,9 @@ import dev.signalbox.core.dataset.DatasetRecord;
 import dev.signalbox.core.dataset.DatasetRecords;
 import dev.signalbox.core.dataset.DatasetsChanged;
 import dev.signalbox.core.expression.StoredValue;
+import dev.signalbox.core.failure.Failure;
+import dev.signalbox.core.failure.Failures;
+import dev.signalbox.core.failure.FailuresChanged;
 import dev.signalbox.core.job.Assets;
 import dev.signalbox.core.job.Blob;
 import dev.signalbox.core.level.Feature;
@@ -60,7 +63,10 @@ import java.util.function.UnaryOperator;
  * states give equal bytes, so replicas can be compared by hash.
  */
 public final class StateCodec {
-  private static final int VERSION = 10;
+  private static final int VERSION = 11;
+
+  /** Written at feature levels 5 and 6. */
+  private static final int VERSION_WITHOUT_FAILURES = 10;
 
   /**
    * The snapshot format before memory budgets, still written at feature level 4. Task state and run
@@ -101,6 +107,7 @@ public final class StateCodec {
     private final Backfills backfills;
     private final SharedValues values;
     private final Alerts alerts;
+    private final Failures failures;
     private final DatasetRecords datasets;
     private final Collection<TaskStates.Stored> taskStates;
     private final Iterable<RunNote> notes;
@@ -114,7 +121,7 @@ public final class StateCodec {
           state.level() == FeatureLevel.L2
               ? VERSION_WITHOUT_EXTENSIONS
               : level.has(Feature.STATE_BUDGET)
-                  ? VERSION
+                  ? (level.has(Feature.FAILURES) ? VERSION : VERSION_WITHOUT_FAILURES)
                   : datasets.isEmpty() ? VERSION_WITHOUT_DATASETS : VERSION_WITHOUT_BUDGET;
       taskStates = state.taskStates().all();
       notes = state.notes().all();
@@ -124,6 +131,7 @@ public final class StateCodec {
       backfills = state.backfills();
       values = state.values();
       alerts = state.alerts();
+      failures = state.failures();
       runs = state.frozenRuns();
       requests = state.requests().rings().stream().map(RequestRing::copy).toList();
     }
@@ -169,6 +177,10 @@ public final class StateCodec {
       if (version > VERSION_WITHOUT_BUDGET) {
         writeEach(taskStates, TaskStates.Stored::write, writer, out);
         writeEach(notes, RunNote::write, writer, out);
+      }
+      if (version > VERSION_WITHOUT_FAILURES) {
+        out.writeLong(failures.forgottenRun());
+        writeEach(failures.all(), Failure::write, writer, out);
       }
       out.flush();
     }
@@ -284,7 +296,18 @@ public final class StateCodec {
       readEach(in, state.taskStates()::read);
       readEach(in, state.notes()::read);
     }
+    if (version > VERSION_WITHOUT_FAILURES) {
+      readFailures(in, state);
+    }
     return state;
+  }
+
+  private static void readFailures(DataInputStream in, State state) throws IOException {
+    Failures all = Failures.NONE.withForgotten(in.readLong());
+    for (byte[] bytes : blocks(in)) {
+      all = all.with(Failure.read(new ByteReader(bytes)));
+    }
+    state.evolve(new FailuresChanged("", all));
   }
 
   private static void readEach(DataInputStream in, Consumer<ByteReader> read) throws IOException {

@@ -9,6 +9,7 @@ import dev.signalbox.core.approval.ApprovalDecisions;
 import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.attempt.AttemptReports;
 import dev.signalbox.core.dataset.ChangeDatasets;
+import dev.signalbox.core.dataset.DatasetRequest;
 import dev.signalbox.core.dataset.Freshness;
 import dev.signalbox.core.dataset.FreshnessAlerts;
 import dev.signalbox.core.dataset.Inbox;
@@ -16,6 +17,7 @@ import dev.signalbox.core.dataset.trigger.DatasetDecisions;
 import dev.signalbox.core.dataset.trigger.DatasetTriggers;
 import dev.signalbox.core.dataset.trigger.KeyBatches;
 import dev.signalbox.core.dataset.trigger.RunStarts;
+import dev.signalbox.core.failure.ForgetFailures;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.machine.ClusterCommand;
 import dev.signalbox.core.machine.ClusterEvent;
@@ -89,7 +91,16 @@ final class StateMachine {
       case SetTaskState c -> TaskStateDecisions.set(step, c);
       case ClearJobState c -> TaskStateDecisions.clear(step, c);
       case ChangeNote c -> state.notes().decide(step, c.note());
-      case ChangeDatasets c -> DatasetDecisions.decide(step, c.request());
+      case ChangeDatasets c -> {
+        if (c.request() instanceof DatasetRequest.Dismiss dismiss) {
+          new FailureDecisions(step).dismissed(dismiss.run());
+        }
+        yield DatasetDecisions.decide(step, c.request());
+      }
+      case ForgetFailures c -> {
+        new FailureDecisions(step).expired(c.runs());
+        yield step.accepted();
+      }
       default -> throw new IllegalArgumentException("no feature decides " + command);
     };
   }

@@ -33,10 +33,14 @@ public record Warning(String code, String task, String text, int more) {
   public static Warning ofOutput(String value) {
     Matcher coded = CODED.matcher(value);
     // A file name, as in "orders.csv: empty", is not a code.
-    return coded.matches()
-            && (!coded.group(1).contains(".") || WarningCode.find(coded.group(1)).isPresent())
+    return coded.matches() && isCode(coded.group(1))
         ? new Warning(coded.group(1), "", coded.group(2), 0)
         : new Warning(CUSTOM, "", value, 0);
+  }
+
+  /** Whether Signalbox has this code, or a task may choose it. */
+  public static boolean isCode(String text) {
+    return text.matches("[a-z][a-z0-9-]{0,63}") || WarningCode.find(text).isPresent();
   }
 
   /** The line that raises this warning from a task's outputs file. */

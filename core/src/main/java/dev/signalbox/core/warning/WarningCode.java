@@ -23,6 +23,7 @@ public enum WarningCode {
   COPY_ON_CONFLICT("copy.on-conflict", "the table's ON CONFLICT clause may have dropped rows", "use `mode: merge`, or remove the clause"),
   COPY_SEQUENCE("copy.sequence", "a column's sequence could not be advanced past the copied values", "advance it in the database"),
   DATASET_CHANGED("dataset.changed", "an input changed while the run waited for its approval", "repair the job after the run"),
+  DATASET_INCOMPLETE("dataset.incomplete", "an input lacks the data of a failed run, which had moved its file or advanced its state", "retry that run, or dismiss it"),
   DATASET_NOT_READY("dataset.not-ready", "the run started although a job or dataset that it waits for was not ready", "run `signalbox repair JOB` once the input is complete"),
   DATASET_OUTDATED("dataset.outdated", "an input is outdated, or has changed since the reused tasks ran", "run the `signalbox repair` command in the message"),
   DATASET_OVERWRITTEN("dataset.overwritten", "a run with older inputs may have overwritten this run's results", "run `signalbox repair JOB`"),

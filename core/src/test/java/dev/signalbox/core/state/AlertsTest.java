@@ -7,6 +7,7 @@ import dev.signalbox.core.alert.AlertCommand;
 import dev.signalbox.core.alert.Digest;
 import dev.signalbox.core.alert.Incident;
 import dev.signalbox.core.alert.Outbox;
+import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.RunLimits;
 import dev.signalbox.core.level.FeatureLevel;
@@ -17,11 +18,13 @@ import dev.signalbox.core.registry.JobDefinition;
 import dev.signalbox.core.registry.Schedule;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Origin;
+import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.schedule.BackfillOrder;
 import dev.signalbox.core.schedule.ScheduleCommand;
 import dev.signalbox.core.schedule.Tick;
+import dev.signalbox.core.warning.Warning;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -295,6 +298,29 @@ class AlertsTest {
     end("job", AttemptState.FAILED);
     assertThat(gathered())
         .containsExactlyInAnyOrder(AlertEvent.FAILURE, AlertEvent.RECOVERY, AlertEvent.FAILURE);
+  }
+
+  @Test
+  void aWarningAlertsWhenItsCodeIsNewForTheJob() {
+    story.accept(
+        channels(
+            new AlertChannel(
+                "ops", List.of(AlertEvent.WARNING), List.of(AlertChannel.ALL), false, 1),
+            TEAM));
+    registerJobs("job");
+    for (String code : List.of("few", "few", "", "few", "odd", "after a week", "few")) {
+      if (code.startsWith("after")) {
+        story.nowMs += 8 * 24 * 3_600_000L;
+      }
+      RunId run = story.submit("job");
+      Outcome done = Outcome.exited(0);
+      story.assign(run, 0);
+      Outcome end = Warning.isCode(code) ? done.withWarning(new Warning(code, "", "x", 0)) : done;
+      story.accept(new AttemptCommand.ReportEnded(story.key(run, 0), end, 0, 0));
+    }
+    assertThat(box("ops").gathering().incidents())
+        .map(Incident::detail)
+        .containsExactly("few: task a: x", "odd: task a: x", "few: task a: x");
   }
 
   @Test

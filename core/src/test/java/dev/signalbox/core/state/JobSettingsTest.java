@@ -6,6 +6,7 @@ import dev.signalbox.core.alert.AlertChannel;
 import dev.signalbox.core.alert.AlertCodec;
 import dev.signalbox.core.alert.Incident;
 import dev.signalbox.core.alert.Outbox;
+import dev.signalbox.core.alert.Unresolved;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.job.JobSpec;
@@ -122,7 +123,9 @@ class JobSettingsTest {
         .map(box -> box.gathering().count(AlertEvent.APPROVAL))
         .containsExactly(1, 1, 0);
     assertThat(boxes.getFirst().gathering().incidents())
-        .containsExactly(new Incident(AlertEvent.APPROVAL, "a", 1, 2, "Publish?", "", METADATA));
+        .containsExactly(
+            new Incident(
+                AlertEvent.APPROVAL, "a", 1, 2, "Publish?", "", METADATA, "", Unresolved.NONE));
     assertThat(boxes.getLast().gathering().counts()).hasSize(4);
     List<byte[]> stored =
         boxes.stream()

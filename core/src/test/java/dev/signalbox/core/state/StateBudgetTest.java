@@ -133,6 +133,7 @@ class StateBudgetTest {
             "values",
             "settings",
             "alerts",
+            "failures",
             "lineageOutbox");
     List<String> chargedWithJobsOrRuns = List.of("plans", "results", "indexes");
     List<String> boundedOrDerived = List.of("forwarded", "zones", "levels", "auth", "budget");

@@ -132,9 +132,9 @@ class StateCodecTest {
   @Test
   void aLaterVersionIsRejected() {
     byte[] bytes = StateBytes.of(new State());
-    bytes[3] = 11;
+    bytes[3] = 12;
     assertThatThrownBy(() -> StateBytes.read(bytes))
         .isInstanceOf(MalformedException.class)
-        .hasMessageContaining("version 11");
+        .hasMessageContaining("version 12");
   }
 }

@@ -4,6 +4,7 @@ import dev.signalbox.core.access.ValueEvent;
 import dev.signalbox.core.alert.Alerts;
 import dev.signalbox.core.alert.AlertsChanged;
 import dev.signalbox.core.dataset.DatasetsChanged;
+import dev.signalbox.core.failure.FailuresChanged;
 import dev.signalbox.core.machine.ClusterEvent;
 import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.machine.Effect;
@@ -101,6 +102,7 @@ final class StateText {
           "AuthChanged(-" + e.removed().size() + " +" + e.added().size() + ")";
       case ValueEvent.ValueGone e -> "ValueGone(" + e.value().kind() + " " + e.value().name() + ")";
       case AlertsChanged(Alerts alerts) -> "AlertsChanged(" + alerts(alerts) + ")";
+      case FailuresChanged e -> "FailuresChanged(" + e.failures().count(e.job()) + " unresolved)";
       case RequestEvent.RequestsForgotten e -> "RequestsForgotten";
       default -> throw new AssertionError(event);
     };

@@ -30,8 +30,7 @@ public final class TransferTask implements TaskType {
               "The new file, or a directory with a final slash. Without a connection, it becomes an artifact.")
           .usedAs(Use.TARGET);
   private static final Setting MOVE =
-      Setting.flag("move", "`true` deletes the originals after all are copied.")
-          .usedAs(Use.REMOVES_SOURCE);
+      Setting.flag("move", "`true` deletes the originals after all are copied.");
   private static final Setting ALLOW_EMPTY =
       Setting.flag("allow-empty", "`true` succeeds if no file matches.");
   private static final Output BYTES =

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.signalbox.core.access.Connection;
-import dev.signalbox.core.job.Action;
 import dev.signalbox.core.text.TextPatches;
 import dev.signalbox.spi.connection.FileStore.Item;
 import dev.signalbox.spi.connection.OpenLocation;
@@ -54,13 +53,6 @@ class TransferTest {
         directory,
         new PrintStream(log, true, StandardCharsets.UTF_8),
         Map.of(TaskContext.OUTPUTS_VARIABLE, directory.resolve("outputs").toString()));
-  }
-
-  @ParameterizedTest
-  @CsvSource({"transfer, true, true", "transfer, false, false", "other, true, false"})
-  void onlyAMoveRemovesItsFiles(String kind, String move, boolean removes) {
-    var task = new Action.Extension(kind, Map.of("move", move));
-    assertThat(new TransferTask().declaration().removesFiles(task)).isEqualTo(removes);
   }
 
   private static List<String> files(Path root) throws IOException {

@@ -184,7 +184,8 @@ public final class JobFile {
                 assets,
                 limits)
             .mapJobs(each -> each.withTasks(assetReader.withAssetsInWorkdirs(each.tasks())))
-            .with(TaskOption.RULES, JobKeys.RULES.get(job));
+            .with(TaskOption.RULES, JobKeys.RULES.get(job))
+            .with(TaskOption.STRICT, JobKeys.STRICT.get(job));
     spec = new DatasetKinds(spec, schedule).apply();
     new DirectoryCheck(job, context, spec).run(hints);
     return checked(

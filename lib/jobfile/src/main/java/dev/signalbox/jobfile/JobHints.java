@@ -13,6 +13,7 @@ import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.PathPattern;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.job.TriggerRule;
 import dev.signalbox.jobfile.yaml.Problems;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -41,7 +42,7 @@ public final class JobHints {
   /** A file needs one of these words to get a hint about a comparison or an ineffective key. */
   private static final Pattern KEYS =
       Pattern.compile(
-          "\\b(if|state|until|defaults|retry|exit-codes|parallel|load|default|(?i:getvariable))\\b");
+          "\\b(if|any-failed|state|until|defaults|retry|exit-codes|parallel|load|default|(?i:getvariable))\\b");
 
   private static final Pattern LONG_SCRIPT = Pattern.compile("script\"?:.*([|>;*]|\\\\n)");
   private static final Pattern STEP = Pattern.compile("[*?\\d]/\\d");
@@ -83,6 +84,7 @@ public final class JobHints {
     job.spec().allTasks().forEach(found::check);
     for (TaskSpec task : job.spec().tasks()) {
       found.checkSharedState(job.spec(), task);
+      found.checkAnyFailed(job.spec(), task);
       RowListHints.of(job.spec(), task).forEach(hint -> found.add(task, hint));
       SqlVariableHints.of(job.spec(), task).forEach(hint -> found.add(task, hint));
       Stream.of(task.when().condition(), task.get(TaskOption.REPEAT).until())
@@ -280,5 +282,29 @@ public final class JobHints {
 
   private void add(TaskSpec task, String hint) {
     hints.putIfAbsent(hint, "task " + Problems.quote(task.name()) + ": " + hint);
+  }
+
+  /** A task that only reports a failure is meant to run in both cases. */
+  private void checkAnyFailed(JobSpec job, TaskSpec task) {
+    int index = job.indexOf(task.name());
+    boolean continues =
+        task.isApproval()
+            || job.tasks().dependents(index).stream()
+                .anyMatch(
+                    next ->
+                        job.tasks().get(next).when().rule() != TriggerRule.ALWAYS
+                            && job.tasks().get(next).when().rule() != TriggerRule.ANY_FAILED);
+    if (task.when().rule() == TriggerRule.ANY_FAILED
+        && task.when().condition().isEmpty()
+        && continues
+        && task.needs().size() == 1) {
+      TaskSpec need = job.tasks().get(job.indexOf(task.needs().getFirst()));
+      if (!need.needs().isEmpty()) {
+        add(
+            task,
+            "\"any-failed\" also starts it if %s never ran, because %s failed; to exclude that, add: if: tasks.%1$s.state == \"failed\""
+                .formatted(need.name(), need.needs().getFirst()));
+      }
+    }
   }
 }

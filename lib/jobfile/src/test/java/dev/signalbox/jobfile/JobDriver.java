@@ -211,7 +211,7 @@ final class JobDriver {
   }
 
   static Work work(Run run) {
-    return Work.of(run, task -> "true".equals(task.settings().get("move")));
+    return Work.of(run);
   }
 
   Repair repair(Run run) {

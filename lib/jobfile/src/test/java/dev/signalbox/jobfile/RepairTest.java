@@ -61,6 +61,10 @@ class RepairTest {
           x; MANUAL tick=2026-03-01 p=b; MANUAL tick=2026-03-01; false
           x; MANUAL tick=2026-03-01; SCHEDULE tick=2026-03-01; true
           x; SCHEDULE tick=2026-03-01T03:00:00Z window_end=2026-03-01; BACKFILL tick=2026-03-01T04:00:00Z window_end=2026-03-01; true
+          x; BACKFILL tick=2026-03-01 p=b; BACKFILL tick=2026-03-01 p=c; false
+          x; MANUAL window_date=2026-03-01; MANUAL window_date=2026-03-02; false
+          x; SCHEDULE tick=2026-03-02 window_start=2026-03-01 window_end=2026-03-02; MANUAL window_date=2026-03-01; true
+          x; SCHEDULE tick=2026-03-02 window_start=2026-03-01 window_end=2026-03-02; MANUAL window_start=2026-02-27 window_end=2026-03-06; true
           x; MANUAL; MANUAL p=a; true
           x; MANUAL p=a; MANUAL p=b; false
           signalbox-sync, /repo, main, jobs; SCHEDULE tick=2026-03-01; SCHEDULE tick=2026-03-02; true

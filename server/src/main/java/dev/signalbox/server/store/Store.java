@@ -1,6 +1,7 @@
 package dev.signalbox.server.store;
 
 import dev.signalbox.api.members.v1.MemberArchiveGrpc;
+import dev.signalbox.core.dataset.Holds;
 import dev.signalbox.core.job.Blob;
 import dev.signalbox.core.machine.Command;
 import dev.signalbox.core.registry.JobRetention;
@@ -197,6 +198,10 @@ public final class Store {
         // Ignore the result: if the command is lost, the next retention pass sends it again.
         var _ = replica.commands().report(deletion);
       }
+      Holds holds = replica.read(state -> state.datasets().frozen()).holds();
+      var _ =
+          NoteExpiry.failures(replica.state().failures(), holds, history, beforeMs)
+              .map(replica.commands()::report);
     }
     return more;
   }

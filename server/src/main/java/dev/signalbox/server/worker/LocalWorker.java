@@ -104,7 +104,7 @@ public final class LocalWorker implements AutoCloseable {
     suspensions = Suspensions.NONE;
     var staging = new StagingEngine.Factory(dataDir.dir("worker"), new Blobs(server));
     worker =
-        new Worker(context(stores, ticker), new ServerReports(server))
+        new Worker(context(stores, ticker), new ServerReports(server, stores.secrets()))
             .with(
                 List.of("command"),
                 staging.around("process", listener -> new WarmUpEngine(borrowed, listener)));
@@ -132,7 +132,7 @@ public final class LocalWorker implements AutoCloseable {
     databases = new DefaultDatabases(child.command(), child.env(), child.defaultDatabase());
     var staging = new StagingEngine.Factory(directory, new Blobs(server));
     worker =
-        new Worker(context(stores, ticker), new ServerReports(server))
+        new Worker(context(stores, ticker), new ServerReports(server, stores.secrets()))
             .with(new Blobs(server))
             .with(this::credentials, lookups(), directory.resolve(CREDENTIALS))
             .with(
@@ -269,11 +269,15 @@ public final class LocalWorker implements AutoCloseable {
     }
   }
 
-  private record ServerReports(CompletableFuture<ServerPort> server) implements Reports {
+  private record ServerReports(CompletableFuture<ServerPort> server, NamespaceSecrets secrets)
+      implements Reports {
     @Override
     public CompletionStage<Decision> report(Command command) {
       return server.thenCompose(
-          to -> to.syncs().applied(command).thenCompose(to.replica().commands()::report));
+          to ->
+              to.syncs()
+                  .applied(secrets.sealOutputs(command))
+                  .thenCompose(to.replica().commands()::report));
     }
 
     @Override

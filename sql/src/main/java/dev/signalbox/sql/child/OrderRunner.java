@@ -90,7 +90,6 @@ final class OrderRunner {
 
   void follow(JobOrigin given) {
     origin = given;
-    var _ = terminal.takeWarnings(); // A failed program of this process may have left some.
   }
 
   void storeIn(ModelLocation chosen) {
@@ -99,8 +98,23 @@ final class OrderRunner {
 
   void finishCopy() throws RejectedException, InterruptedException, IOException {
     output.flush();
-    taskOutputs.replace(Objects.requireNonNull(copy).finish(taskOutputs.values()));
+    try {
+      taskOutputs.replace(Objects.requireNonNull(copy).finish(taskOutputs.values()));
+    } catch (RejectedException e) {
+      reportFatalWarnings();
+      throw e;
+    }
     taskOutputs.write(terminal.takeWarnings());
+  }
+
+  /** Returns whether a warning fails the task. The run then gets the warnings, but no outputs. */
+  private boolean reportFatalWarnings() throws RejectedException {
+    boolean fails = terminal.failsTask(List.of());
+    if (fails) {
+      taskOutputs.replace(Map.of());
+      taskOutputs.write(terminal.takeWarnings());
+    }
+    return fails;
   }
 
   /** Whether all statements appear to be read-only when parsed as DuckDB SQL. */
@@ -178,6 +192,9 @@ final class OrderRunner {
     new SessionSetup(order.sql().setup(), order.params(), terminal, cancellation).run(database);
     if (copy != null) {
       copy.check(database);
+    }
+    if (reportFatalWarnings()) {
+      return false;
     }
     extended.storeIn(location, statements, database, terminal, cancellation);
     StatementRunner runner =

@@ -6,6 +6,7 @@ import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.CopySpec;
 import dev.signalbox.core.job.Datasource;
 import dev.signalbox.core.job.JobOrigin;
+import dev.signalbox.core.warning.Strictness;
 import dev.signalbox.rows.sql.CheckList;
 import dev.signalbox.rows.sql.CopyOrder;
 import dev.signalbox.rows.sql.SqlHandover;
@@ -220,6 +221,7 @@ public final class SqlProgram {
       runner.storeIn(own);
       runner.explain(CheckList.in(connection));
       runner.follow(JobOrigin.in(connection));
+      terminal.begin(Strictness.in(connection));
       // A copy task writes the query's rows to a target. Take that target only from the parent
       // process's settings: a task controls the environment, and could use it to bypass the access
       // policy.

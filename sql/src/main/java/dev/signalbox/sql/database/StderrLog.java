@@ -4,12 +4,14 @@ import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.text.ControlCharacters;
 import dev.signalbox.core.warning.LogWarning;
+import dev.signalbox.core.warning.Strictness;
 import dev.signalbox.core.warning.Warning;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -20,6 +22,7 @@ public final class StderrLog {
   private final PrintStream err;
   private final Secrets secrets;
   private final Set<Warning> warnings;
+  private volatile Strictness strictness = Strictness.NONE;
 
   public StderrLog(PrintStream err) {
     this(err, new Secrets(), Collections.synchronizedSet(new LinkedHashSet<>()));
@@ -33,7 +36,10 @@ public final class StderrLog {
 
   /** Returns a log that writes to the given stream, in order with its other content. */
   public StderrLog within(OutputStream output) {
-    return new StderrLog(new PrintStream(output, true, StandardCharsets.UTF_8), secrets, warnings);
+    var inner =
+        new StderrLog(new PrintStream(output, true, StandardCharsets.UTF_8), secrets, warnings);
+    inner.strictness = strictness;
+    return inner;
   }
 
   /** The process's own stderr, in UTF-8 whatever the locale says. */
@@ -57,6 +63,20 @@ public final class StderrLog {
         && Bounds.bytes(shown.substring(newline)) > 600) {
       err.println(shown.substring(0, newline));
     }
+  }
+
+  /** Begins a program. A failed one in the same process may have left warnings. */
+  public void begin(Strictness ofTask) {
+    warnings.clear();
+    strictness = ofTask;
+  }
+
+  /** Whether a warning will fail the task. A pending note with such a warning is logged now. */
+  public boolean failsTask(Collection<String> pending) {
+    pending.stream()
+        .filter(note -> strictness.violation(LogWarning.in(note).stream().toList()).isPresent())
+        .forEach(this::line);
+    return strictness.violation(List.copyOf(warnings)).isPresent();
   }
 
   /** The warnings since the last call. */

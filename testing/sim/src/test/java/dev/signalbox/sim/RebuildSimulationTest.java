@@ -16,7 +16,7 @@ class RebuildSimulationTest {
   @Tag("slow")
   @Tag("exhaustive")
   void whatIsShownAsUpToDateEqualsARebuildAndOneRepairIsEnough() {
-    assertThat(Seeds.allPass("--rebuild", 0, 12))
+    assertThat(Seeds.allPass("--rebuild", 0, 20))
         .contains("shown as OUTDATED", "shown as FAILED", "shown as PARTIAL", "shown as MISSING")
         .contains("failed check", "rename", "new schedule", "skipped times", "retry", "release")
         .contains("delete", "update by hand")

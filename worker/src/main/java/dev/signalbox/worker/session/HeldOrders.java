@@ -17,9 +17,11 @@ import dev.signalbox.worker.engine.AttemptOrder;
 import dev.signalbox.worker.engine.AttemptResources;
 import dev.signalbox.worker.engine.StrictShell;
 import dev.signalbox.worker.engine.Transfer;
+import dev.signalbox.worker.output.HeldLog;
 import dev.signalbox.worker.python.RunnerScript;
 import dev.signalbox.worker.session.WorkerPort.Held;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 
@@ -71,7 +73,8 @@ final class HeldOrders {
     if (spec.action() instanceof Action.Extension) {
       task = task.withAction(resolver.action(spec.action(), secrets.values()));
     }
-    var output = files.file(attempt.key(), attempt.task());
+    Path output = files.file(attempt.key(), attempt.task());
+    output = SecretOutputs.names(attempt).isEmpty() ? output : HeldLog.of(output);
     task = AttemptResources.applyTo(task, run, attempt.task());
     return new AttemptOrder(attempt.key(), run.spec().name(), task, params, output)
         .withPythonFunction(spec.action() instanceof Action.Python);

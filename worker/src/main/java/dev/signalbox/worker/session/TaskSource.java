@@ -21,6 +21,7 @@ import dev.signalbox.core.run.OutputPlan;
 import dev.signalbox.core.run.RunReport;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.core.validation.Engines;
+import dev.signalbox.core.warning.Strictness;
 import dev.signalbox.rows.sql.CheckList;
 import dev.signalbox.rows.sql.CopyOrder;
 import dev.signalbox.rows.sql.CopySettings;
@@ -122,9 +123,11 @@ record TaskSource(Held attempt, TaskSecrets secrets) {
 
   /** The values to mask. The SQL process masks its own password, except in result rows. */
   List<String> masked() {
-    return secrets.identity(task()).isNone()
-        ? maskedSecrets()
-        : Stream.concat(maskedSecrets().stream(), Stream.of(Identity.TOKEN_START)).toList();
+    List<String> tokens =
+        secrets.identity(task()).isNone() ? List.of() : List.of(Identity.TOKEN_START);
+    return Stream.of(maskedSecrets(), new SecretInputs(secrets).masked(), tokens)
+        .flatMap(List::stream)
+        .toList();
   }
 
   private List<String> maskedSecrets() {
@@ -167,6 +170,9 @@ record TaskSource(Held attempt, TaskSecrets secrets) {
     env.remove(RunReport.UI_VARIABLE);
     env.remove(OutputPlan.VARIABLE);
     env.remove(JobOrigin.VARIABLE);
+    if (task().action() instanceof Action.Database) {
+      env.remove(Strictness.VARIABLE);
+    }
     if (!(task().action() instanceof Action.Dbt || task().action() instanceof Action.Sync)) {
       env.remove(JobRules.VARIABLE);
     }
@@ -187,7 +193,8 @@ record TaskSource(Held attempt, TaskSecrets secrets) {
       }
     }
     if (!getsUrl()) {
-      return runnable.withSource(withCopy(withChecks(withOrigin(login), task), order, connections));
+      return runnable.withSource(
+          withCopy(withChecks(withStrictness(withOrigin(login)), task), order, connections));
     }
     String url = url(login, task.workdir());
     if (isToRun()) {
@@ -206,6 +213,13 @@ record TaskSource(Held attempt, TaskSecrets secrets) {
   private SourceLogin withOrigin(SourceLogin login) {
     return (attempt.origin() != JobOrigin.CURRENT && task().action() instanceof Action.Database)
         ? login.withOption(JobOrigin.VARIABLE, attempt.origin().toString())
+        : login;
+  }
+
+  private SourceLogin withStrictness(SourceLogin login) {
+    String words = attempt.environment().get(Strictness.VARIABLE);
+    return (words != null && task().action() instanceof Action.Database)
+        ? login.withOption(Strictness.VARIABLE, words)
         : login;
   }
 

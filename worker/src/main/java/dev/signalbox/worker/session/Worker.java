@@ -4,6 +4,7 @@ import dev.signalbox.core.access.TaskSecrets;
 import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.expression.ExpressionException;
+import dev.signalbox.core.expression.Resolver;
 import dev.signalbox.core.job.Lookups;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.machine.Decision;
@@ -67,6 +68,7 @@ public final class Worker implements WorkerPort, AttemptListener {
 
   private final Map<AttemptKey, EndReports> endReports = new ConcurrentHashMap<>();
 
+  private final Map<AttemptKey, SecretOutputs> secretOutputs = new ConcurrentHashMap<>();
   // Attempts whose start is delayed, as by a full disk. A stop removes them, so they never start.
   private final Set<AttemptKey> delayed = new HashSet<>();
   private final AttemptMasks masks = new AttemptMasks();
@@ -169,6 +171,7 @@ public final class Worker implements WorkerPort, AttemptListener {
               credentials.ifPresent(all -> all.remove(key));
               deadlines.end(key);
               endReports.remove(key);
+              Optional.ofNullable(secretOutputs.remove(key)).ifPresent(SecretOutputs::forget);
               reports.forget(key);
               Engine engine = enginesByAttempt.remove(key);
               if (engine != null) {
@@ -249,6 +252,9 @@ public final class Worker implements WorkerPort, AttemptListener {
     enginesByAttempt.put(key, engine);
     reports.watch(attempt);
     endReports.put(key, EndReports.forAttempt(attempt, task.spec(), context.files()));
+    if (!SecretOutputs.names(attempt).isEmpty()) {
+      secretOutputs.put(key, new SecretOutputs(attempt, context.files()));
+    }
     Adoption.of(attempt.run().task(attempt.task()))
         .ifPresent(pod -> Ability.tell(engine, Ability.Shares.class, own -> own.adopt(key, pod)));
     var files = HeldOrders.transfer(attempt, task);
@@ -344,8 +350,9 @@ public final class Worker implements WorkerPort, AttemptListener {
       return;
     }
     try {
-      AttemptOrder order =
-          HeldOrders.resolved(attempt, spec, task.resolver(), secrets, context.files());
+      Resolver resolver = new SecretInputs(secrets).open(task).resolver();
+      AttemptOrder order = HeldOrders.resolved(attempt, spec, resolver, secrets, context.files());
+      SecretInputs.check(order, files);
       assign(attempt, task, engine);
       masks.add(engine, key, new TaskSource(attempt, secrets).masked());
       order = HeldOrders.completed(attempt, order, files, granted);
@@ -412,12 +419,17 @@ public final class Worker implements WorkerPort, AttemptListener {
 
   @Override
   public void output(AttemptKey key, long bytes) {
-    reports.grown(key, bytes);
+    if (!secretOutputs.containsKey(key)) {
+      reports.grown(key, bytes);
+    }
   }
 
   @Override
-  public void ended(AttemptKey key, Outcome outcome, long outputBytes, long endedMs) {
+  public void ended(AttemptKey key, Outcome given, long writtenBytes, long endedMs) {
     if (ending.add(key)) {
+      SecretOutputs secret = secretOutputs.get(key);
+      long outputBytes = secret == null ? writtenBytes : secret.releaseLog(given);
+      Outcome outcome = secret == null ? given : secret.protect(given);
       long started = startedMs.getOrDefault(key, 0L);
       // A LOST attempt may have written output even though outputBytes is 0.
       boolean silent = outputBytes == 0 && outcome.state() != AttemptState.LOST;

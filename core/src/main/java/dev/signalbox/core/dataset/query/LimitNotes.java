@@ -3,11 +3,14 @@ package dev.signalbox.core.dataset.query;
 import dev.signalbox.core.dataset.DatasetFacts;
 import dev.signalbox.core.dataset.Forgotten;
 import dev.signalbox.core.dataset.Hold;
+import dev.signalbox.core.failure.Failure;
 import dev.signalbox.core.job.FullName;
+import dev.signalbox.core.schedule.DataWindow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Says where a limit makes the facts incomplete.
@@ -44,14 +47,32 @@ public record LimitNotes(DatasetFacts state, long fromMs) {
         .holds()
         .merged(FullName.namespace(name), name, "")
         .filter(hold -> hold.dataset().isEmpty() == ofJob)
-        .filter(hold -> hold.window() == null || hold.window().tick().toMs() > fromMs)
+        .filter(hold -> endsLater(hold.window()))
         .findFirst()
         .ifPresent(hold -> notes.add(describe(hold)));
     state.datasets().forgotten(ofJob, name).stream()
         .filter(each -> each.untilMs() == 0 || each.untilMs() > fromMs)
         .map(Forgotten::describe)
         .forEach(notes::add);
+    if (ofJob) {
+      state
+          .failures()
+          .passed(name)
+          .filter(each -> endsLater(each.work().purpose().window()))
+          .findFirst()
+          .map(LimitNotes::describe)
+          .ifPresent(notes::add);
+    }
     return notes;
+  }
+
+  private boolean endsLater(@Nullable DataWindow window) {
+    return window == null || window.tick().toMs() > fromMs;
+  }
+
+  private static String describe(Failure passed) {
+    return "has an unresolved failure, although its consumers no longer wait; run: signalbox retry r%d --failed, or if the data is complete: signalbox dismiss r%1$d"
+        .formatted(passed.run());
   }
 
   private static String describe(Hold merged) {

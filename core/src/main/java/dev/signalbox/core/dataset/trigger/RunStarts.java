@@ -6,8 +6,11 @@ import dev.signalbox.core.dataset.Hold;
 import dev.signalbox.core.dataset.JobWindows;
 import dev.signalbox.core.dataset.SameWork;
 import dev.signalbox.core.dataset.Versions;
+import dev.signalbox.core.failure.Failure;
 import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.job.DatasetKind;
 import dev.signalbox.core.job.DatasetUse;
+import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.machine.Step;
 import dev.signalbox.core.registry.DatasetCondition;
 import dev.signalbox.core.registry.RegisteredJob;
@@ -38,6 +41,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Applies the facts about datasets to each new run, however it was started. */
 public final class RunStarts {
@@ -200,8 +204,39 @@ public final class RunStarts {
             WarningCode.DATASET_OUTDATED.of(
                 "dataset %1$s is outdated; run: signalbox repair %1$s".formatted(dataset)));
       }
+      skippedBy(state, dataset, state.windowOf(run).orElse(null))
+          .map(
+              failed ->
+                  WarningCode.DATASET_INCOMPLETE.of(
+                      "dataset %s lacks the data that r%d took before it failed; run: signalbox retry r%2$d --failed"
+                          .formatted(dataset, failed.run())))
+          .ifPresent(warnings::add);
     }
     return warnings;
+  }
+
+  /** A failure whose file or watermark no later run gets, although one has updated the dataset. */
+  private static Optional<Failure> skippedBy(
+      TriggerView state, String dataset, @Nullable DataWindow window) {
+    DatasetKind kind = state.lineage().kindOf(dataset);
+    return state.lineage().producersOf(dataset).stream()
+        .filter(job -> kind != DatasetKind.SNAPSHOT && FullName.sameNamespace(dataset).test(job))
+        .flatMap(state.failures()::passed)
+        .filter(failed -> failed.work().effects().hasTakenData())
+        .filter(
+            failed -> {
+              DataWindow own = failed.work().purpose().window();
+              return own == null
+                  || window == null
+                  || (kind.catchesUp() ? !window.endsBefore(own) : own.overlaps(window));
+            })
+        .filter(
+            failed ->
+                state.runsOf(failed.job()).stream()
+                    .noneMatch(
+                        live ->
+                            RunMetadata.of(live).carryover().runs().contains(failed.work().id())))
+        .findFirst();
   }
 
   /** The job's retries that wait for their inputs. */

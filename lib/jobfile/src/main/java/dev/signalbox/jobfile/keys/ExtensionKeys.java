@@ -202,7 +202,7 @@ public final class ExtensionKeys {
   }
 
   private static Optional<String> locationProblem(Setting.Use use, String text) {
-    if (use == Setting.Use.PLAIN || use == Setting.Use.REMOVES_SOURCE) {
+    if (use == Setting.Use.PLAIN) {
       return Optional.empty();
     }
     if (Location.isWrittenAsRemote(text)) {

@@ -19,6 +19,7 @@ import dev.signalbox.core.registry.JobMetadata;
 import dev.signalbox.core.registry.JobRetention;
 import dev.signalbox.core.registry.RunKeys;
 import dev.signalbox.core.registry.Window;
+import dev.signalbox.core.warning.Strictness;
 import dev.signalbox.jobfile.yaml.Fields;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -153,6 +154,13 @@ public final class JobKeys {
               Type.RULES,
               "Selects the [behaviour of a release](../operations/upgrade.md#jobs-keep-their-rules). By default, a job keeps that of the release under which it was registered.")
           .from(job -> job.spec().tasks().getFirst().get(TaskOption.RULES));
+  public static final Key<Job, Strictness> STRICT =
+      TABLE
+          .key(
+              "strict",
+              StrictKeys.TYPE,
+              "Whether a warning [fails its task](warnings.md#strict-jobs), unless `accept` has its code.")
+          .from(job -> job.spec().tasks().getFirst().get(TaskOption.STRICT));
   public static final Key<Job, Object> PARAMS =
       TABLE
           .key(

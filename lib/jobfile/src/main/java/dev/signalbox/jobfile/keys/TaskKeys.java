@@ -475,6 +475,17 @@ public final class TaskKeys {
           VARIABLES,
           TaskOption.SETS_VARS,
           "The variables that the task may set or delete, or `\"*\"` for all.");
+  public static final Key<TaskSpec, List<String>> SECRET_OUTPUTS =
+      option(
+          "secret-outputs",
+          oneOrMore(
+              name ->
+                  !name.isNull()
+                      && Bounds.isVariable(name.text())
+                      && !name.text().startsWith("signalbox_"),
+              "names of the task's outputs"),
+          TaskOption.SECRET_OUTPUTS,
+          "The outputs that are [secret](../guides/values.md#secret-outputs).");
   static final Key<TaskSpec, List<String>> LOOKS_UP =
       option(
           "looks-up",
@@ -568,6 +579,7 @@ public final class TaskKeys {
                           DESCRIPTIONS,
                           SENDS,
                           SETS_VARS,
+                          SECRET_OUTPUTS,
                           ARTIFACTS,
                           ON_TIMEOUT,
                           REPEAT,

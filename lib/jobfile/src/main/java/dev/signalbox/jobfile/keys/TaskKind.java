@@ -105,7 +105,7 @@ public enum TaskKind {
   private enum Group {
     PROGRAM(
         Group.PROCESS
-            + " repeat artifacts-accumulate checks sends own-event-ids reads-vars sets-vars",
+            + " repeat artifacts-accumulate checks sends own-event-ids reads-vars sets-vars secret-outputs",
         ""),
     REPLICATE(
         "into protect-table checks datasource setup env secrets secret-files identity workdir retries timeout on-timeout pool priority grace resources limits runs-on container pod-template",
@@ -115,7 +115,7 @@ public enum TaskKind {
         "\"checks\" alone"),
     QUERY(Group.PROCESS + " setup parallel retry", "\"wait-for\""),
     EXTENSION(
-        "tears-down discards-work env secrets secret-files workdir artifacts artifacts-from artifacts-always retries timeout on-timeout repeat artifacts-accumulate pool priority grace resources runs-on exit-codes state state-key backfill-state sends own-event-ids",
+        "tears-down discards-work env secrets secret-files workdir artifacts artifacts-from artifacts-always retries timeout on-timeout repeat artifacts-accumulate pool priority grace resources runs-on exit-codes state state-key backfill-state sends own-event-ids secret-outputs",
         "this type of task"),
     CALL("params", "\"job\"; set it in the tasks of that job"),
     WAIT(

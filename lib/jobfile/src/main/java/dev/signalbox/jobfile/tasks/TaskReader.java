@@ -209,7 +209,7 @@ final class TaskReader {
     if (task.get(TaskOption.DATASETS).produces().size() > DatasetUse.NAMES_MAX) {
       TaskKeys.PRODUCES.reject(fields, "has more than " + DatasetUse.NAMES_MAX + " datasets");
     }
-    checkStateKey(task, fields);
+    checkState(task, fields);
     List<String> connections = task.get(TaskOption.CONNECTIONS);
     if (connections.stream().map(TaskReader::variableFor).distinct().count()
         < connections.stream().distinct().count()) {
@@ -242,8 +242,13 @@ final class TaskReader {
     return task.withNeeds(needs.toArray(String[]::new)).withWhen(TriggerRule.ALWAYS);
   }
 
-  private static void checkStateKey(TaskSpec task, Fields fields) {
+  private static void checkState(TaskSpec task, Fields fields) {
     String key = task.get(TaskOption.STATE_KEY);
+    if (task.get(TaskOption.SECRET_OUTPUTS).stream()
+        .anyMatch(task.get(TaskOption.STATE)::containsKey)) {
+      TaskKeys.SECRET_OUTPUTS.reject(
+          fields, "cannot name a value of \"state\", which other runs read");
+    }
     if (!key.isEmpty() && task.get(TaskOption.STATE).isEmpty()) {
       TaskKeys.STATE_KEY.reject(fields, "requires \"state\"");
     } else if (!RunLimits.isKey(key)

@@ -51,9 +51,7 @@ public record Setting(
     /** A local file that becomes an artifact, and that the task's {@code into} loads. */
     RESULT,
     /** A map whose names are further outputs of the task. */
-    OUTPUTS,
-    /** A flag that makes the task delete its source files, so that no later run can read them. */
-    REMOVES_SOURCE
+    OUTPUTS
   }
 
   public Setting(String name, Form form, String description) {

@@ -3,6 +3,7 @@ package dev.signalbox.spi.task;
 import dev.signalbox.core.access.Connection;
 import dev.signalbox.core.job.Location;
 import dev.signalbox.core.warning.LogWarning;
+import dev.signalbox.core.warning.Strictness;
 import dev.signalbox.core.warning.Warning;
 import dev.signalbox.core.warning.WarningCode;
 import dev.signalbox.spi.connection.ConnectionTypes;
@@ -74,7 +75,10 @@ public record TaskContext(
     append(output + ":=" + json);
   }
 
-  /** Logs a line. One with a {@link WarningCode#prefix} also becomes a warning of the run. */
+  /**
+   * Logs a line. One with a {@link WarningCode#prefix} also becomes a warning of the run, and stops
+   * the task of a strict job.
+   */
   public void note(String line) {
     log.println(LogWarning.shown(line));
     Optional<Warning> warning = LogWarning.in(line);
@@ -84,6 +88,10 @@ public record TaskContext(
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
+    }
+    if (Strictness.in(variables).violation(warning.stream().toList()).isPresent()) {
+      throw new UncheckedIOException(
+          new IOException("the job is strict, so the warning has stopped the task"));
     }
   }
 

@@ -10,11 +10,13 @@ import dev.signalbox.spi.net.CallFailure;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -84,7 +86,11 @@ public final class TaskProgram {
               variables));
       System.out.flush();
       return 0;
-    } catch (IOException | RuntimeException | OutOfMemoryError e) {
+    } catch (IOException | RuntimeException | OutOfMemoryError thrown) {
+      Throwable e =
+          thrown instanceof UncheckedIOException own
+              ? Objects.requireNonNull(own.getCause())
+              : thrown;
       System.out.flush();
       System.err.println(
           ErrorCode.EXEC_EXTENSION_FAILED.message(

@@ -1,6 +1,5 @@
 package dev.signalbox.spi.task;
 
-import dev.signalbox.core.job.Action;
 import dev.signalbox.spi.Extensions;
 import java.io.IOException;
 import java.util.List;
@@ -35,14 +34,6 @@ public interface TaskType {
         List<Setting> settings,
         List<Output> outputs) {
       this(name, description, example, settings, outputs, _ -> Optional.empty());
-    }
-
-    /** Whether the task is of this type, and deletes the files that it reads. */
-    public boolean removesFiles(Action.Extension task) {
-      return name.equals(task.kind())
-          && settings.stream()
-              .filter(setting -> setting.use() == Setting.Use.REMOVES_SOURCE)
-              .anyMatch(setting -> Boolean.parseBoolean(task.settings().get(setting.name())));
     }
   }
 

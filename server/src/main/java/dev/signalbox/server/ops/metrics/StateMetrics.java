@@ -70,6 +70,10 @@ public record StateMetrics(Reader replica, LongSupplier wallClockMs) {
             .toList();
     NamespaceMetrics.collect(scrape, quotas);
     CapacityMetrics.collect(scrape, state, quotas);
+    scrape.gauge(
+        "signalbox_unresolved_failures",
+        "Pieces of work of registered jobs that have failed, and are not resolved.",
+        state.failures().all().size());
     DatasetMetrics.collect(scrape, state.datasets(), nowMs);
     new JobMetrics(frozen.plans(), nowMs).collect(scrape, state);
   }

@@ -21,10 +21,12 @@ import dev.signalbox.core.run.Requeue;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunReport;
+import dev.signalbox.core.run.StrictRuns;
 import dev.signalbox.core.run.TaskRef;
 import dev.signalbox.core.run.TraceContext;
 import dev.signalbox.core.run.WorkerId;
 import dev.signalbox.core.state.State;
+import dev.signalbox.core.warning.Strictness;
 import dev.signalbox.jobfile.ListedAssets;
 import dev.signalbox.worker.session.WorkerPort;
 import java.util.List;
@@ -213,6 +215,10 @@ public final class AttachedWorker {
         && takesVariables
         && !spec.env().containsKey(ATTEMPT_NUMBER)) {
       environment.put(ATTEMPT_NUMBER, Long.toString(number));
+    }
+    Strictness strictness = StrictRuns.of(run, task);
+    if (!strictness.isNone()) {
+      environment.put(Strictness.VARIABLE, strictness.toString());
     }
     JobRules rules = state.levels().rulesOf(spec);
     if (rules != JobRules.UNSET) {

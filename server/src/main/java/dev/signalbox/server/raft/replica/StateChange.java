@@ -6,6 +6,7 @@ import dev.signalbox.core.auth.ApiToken;
 import dev.signalbox.core.auth.Grants;
 import dev.signalbox.core.auth.NamespacePolicy;
 import dev.signalbox.core.dataset.DatasetsChanged;
+import dev.signalbox.core.failure.FailuresChanged;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.machine.ClusterEvent;
 import dev.signalbox.core.machine.Decision;
@@ -112,6 +113,7 @@ public sealed interface StateChange {
         case QueueEvent.PoolConfigured e -> add(Topic.QUEUES, e.name());
         case TaskStateStored e -> add(Topic.JOBS, e.state().key().job());
         case DatasetsChanged e -> add(Topic.DATASETS, e.record().name());
+        case FailuresChanged e -> add(Topic.NOTES, e.job());
         case NoteChanged e -> add(Topic.NOTES, e.note().job());
         case QueueEvent.NamespaceWeighed e -> add(Topic.QUEUES, e.name() + "/");
         case ValueEvent.ValueShared e -> add(Topic.VALUES, e.value().name());

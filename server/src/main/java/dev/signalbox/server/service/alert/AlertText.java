@@ -2,6 +2,7 @@ package dev.signalbox.server.service.alert;
 
 import dev.signalbox.core.alert.Digest;
 import dev.signalbox.core.alert.Incident;
+import dev.signalbox.core.alert.Unresolved;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.registry.AlertEvent;
 import dev.signalbox.core.registry.JobMetadata;
@@ -46,7 +47,8 @@ final class AlertText {
 
   private static Incident withoutDetail(Incident full) {
     String detail = full.detail().isEmpty() ? "" : "details omitted";
-    return new Incident(full.event(), full.job(), full.run(), full.timeMs(), detail, full.server());
+    return new Incident(full.event(), full.job(), full.run(), full.timeMs(), detail, full.server())
+        .with("", full.unresolved());
   }
 
   static AlertMessage test(String channel, long nowMs) {
@@ -104,6 +106,7 @@ final class AlertText {
       if (incident.event() == AlertEvent.FAILURE && incident.run() > 0) {
         lines.add("  signalbox logs " + new RunId(incident.run()));
       }
+      repair(incident).ifPresent(command -> lines.add(INDENT + command));
       String url = url(incident, uiUrl);
       if (!url.isEmpty()) {
         lines.add(INDENT + url);
@@ -112,10 +115,62 @@ final class AlertText {
     for (AlertEvent event : AlertEvent.values()) {
       int more = digest.count(event) - listedMax.applyAsInt(event);
       if (more > 0) {
-        lines.add("and " + more + " more " + words(event));
+        lines.add("and " + more + " more " + rest(digest, event));
       }
     }
     return String.join("\n", lines);
+  }
+
+  /** Describes the incidents that are only counted. */
+  private static String rest(Digest digest, AlertEvent event) {
+    if (event == AlertEvent.RECOVERY
+        && digest.incidents().stream().anyMatch(Incident::isPartialRecovery)) {
+      return "run again; to see what is unresolved: signalbox list --unresolved";
+    }
+    boolean ofRuns =
+        digest.incidents().stream().anyMatch(each -> each.event() == event && each.run() > 0);
+    return switch (event) {
+      case FAILURE ->
+          ofRuns
+              ? "failed; see signalbox list --unresolved, and repair a job with: signalbox retry --failed --name JOB"
+              : "failed";
+      case LATE -> "are late";
+      case APPROVAL -> "need approval";
+      case STALE -> "have stale data";
+      case BLOCKED -> "are blocked";
+      case CHECK -> "have a failed check";
+      case WARNING -> "have a new warning";
+      case RECOVERY, SUCCESS -> words(event);
+    };
+  }
+
+  /** The command that repairs the run, or all of its job's unresolved failures. */
+  private static Optional<String> repair(Incident incident) {
+    Unresolved open = incident.unresolved();
+    if (open.count() > 1) {
+      return Optional.of("signalbox retry --failed --name " + incident.job());
+    }
+    return open.runs().stream()
+        .findFirst()
+        .or(
+            () ->
+                Optional.of(incident.run())
+                    .filter(run -> run > 0 && incident.event() == AlertEvent.FAILURE))
+        .map(run -> "signalbox retry " + new RunId(run) + " --failed");
+  }
+
+  private static List<String> runs(Unresolved open) {
+    return open.runs().stream().map(run -> new RunId(run).toString()).toList();
+  }
+
+  /** Such as "3 failures are unresolved (r1, r2, r3)". */
+  private static String describe(Unresolved open) {
+    return "%d %s unresolved (%s%s)"
+        .formatted(
+            open.count(),
+            open.count() == 1 ? "failure is" : "failures are",
+            String.join(", ", runs(open)),
+            open.count() > open.runs().size() ? ", …" : "");
   }
 
   /** Links to the run's page, or else the job's. Names need no URL escaping. */
@@ -155,8 +210,16 @@ final class AlertText {
 
   private static String line(Incident incident, int detailCharsMax) {
     String when = time(incident) + (incident.run() == 0 ? "" : ", " + new RunId(incident.run()));
+    String work = incident.work().isEmpty() ? "" : ", " + oneLine(incident.work(), detailCharsMax);
     String detail = oneLine(incident.detail(), detailCharsMax);
-    return "%s (%s)%s".formatted(headline(incident), when, detail.isEmpty() ? "" : ": " + detail);
+    boolean others = incident.event() == AlertEvent.FAILURE && incident.unresolved().count() > 1;
+    return "%s (%s%s)%s%s"
+        .formatted(
+            headline(incident),
+            when,
+            work,
+            detail.isEmpty() ? "" : ": " + detail,
+            others ? "; " + describe(incident.unresolved()) : "");
   }
 
   private static String headline(Incident incident) {
@@ -164,7 +227,9 @@ final class AlertText {
       boolean due = incident.event() == AlertEvent.FAILURE;
       return incident.component() + (due ? "" : " no longer") + " needs replacement";
     }
-    return name(incident) + " " + words(incident.event());
+    return incident.isPartialRecovery()
+        ? name(incident) + " runs again, but " + describe(incident.unresolved())
+        : name(incident) + " " + words(incident.event());
   }
 
   private static String name(Incident incident) {
@@ -184,6 +249,7 @@ final class AlertText {
       case STALE -> "has stale data";
       case BLOCKED -> "is blocked";
       case CHECK -> "has a failed check";
+      case WARNING -> "has a new warning";
     };
   }
 
@@ -218,6 +284,14 @@ final class AlertText {
     document.put("time", time(incident));
     document.put("detail", incident.detail());
     document.put("url", url(incident, uiUrl));
+    if (!incident.work().isEmpty()) {
+      document.put("work", incident.work());
+    }
+    if (incident.unresolved().count() > 0) {
+      document.put("unresolved", incident.unresolved().count());
+      document.put("unresolved_runs", runs(incident.unresolved()));
+      repair(incident).ifPresent(command -> document.put("repair", command));
+    }
     JobMetadata job = incident.metadata();
     if (!job.equals(JobMetadata.NONE)) {
       document.put("description", job.description());

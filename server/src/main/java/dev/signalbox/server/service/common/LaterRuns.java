@@ -4,11 +4,14 @@ import com.google.common.base.Suppliers;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.collect.Iterators;
+import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.note.RunNote;
 import dev.signalbox.core.retry.Repair;
 import dev.signalbox.core.retry.Work;
 import dev.signalbox.core.run.Cause;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.state.State;
 import dev.signalbox.server.raft.replica.RunHistory;
 import dev.signalbox.server.raft.search.NameFilter;
 import dev.signalbox.server.raft.search.RunFilter;
@@ -21,7 +24,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
@@ -44,7 +46,7 @@ public final class LaterRuns {
 
   private final RunHistory history;
   private final UnaryOperator<String> currentName;
-  private final Predicate<RunId> dismissed;
+  private final Supplier<State> state;
   private final Supplier<Cache<RunId, Work>> finished =
       Suppliers.memoize(
           () ->
@@ -53,11 +55,10 @@ public final class LaterRuns {
                   .weigher((RunId _, Work work) -> 1 + work.effects().size() / 2)
                   .build());
 
-  public LaterRuns(
-      RunHistory history, UnaryOperator<String> currentName, Predicate<RunId> dismissed) {
-    this.dismissed = dismissed;
+  public LaterRuns(RunHistory history, Supplier<State> state) {
+    this.state = state;
     this.history = history;
-    this.currentName = currentName;
+    this.currentName = job -> state.get().jobs().currentName(job);
   }
 
   /** The latest other runs in this run's tree of retries, oldest first. */
@@ -94,7 +95,7 @@ public final class LaterRuns {
     if (cached != null) {
       return Optional.of(cached);
     }
-    Optional<Work> loaded = history.find(id).map(RunWork::of);
+    Optional<Work> loaded = history.find(id).map(Work::of);
     loaded.filter(work -> work.state().terminal()).ifPresent(work -> finished.get().put(id, work));
     return loaded;
   }
@@ -118,12 +119,30 @@ public final class LaterRuns {
         return message;
       }
       Repair repair = of(message.getName(), work);
+      RunId later = repair.supersededBy();
+      boolean unresolved = repair.unresolved();
+      boolean open = state.get().failures().of(work.id().value()).isPresent();
+      if (open || isRecorded(message, work)) {
+        boolean underWay =
+            later != null && find(later).filter(run -> !run.state().terminal()).isPresent();
+        unresolved = (open && !underWay) || (unresolved && !repair.unreleased().isEmpty());
+      }
       return message.toBuilder()
-          .setRepairedBy(Objects.toString(repair.repairedBy(), ""))
-          .setSupersededBy(Objects.toString(repair.supersededBy(), ""))
+          .setRepairedBy(open ? "" : Objects.toString(repair.repairedBy(), ""))
+          .setSupersededBy(unresolved && open ? "" : Objects.toString(later, ""))
           .addAllUnreleased(repair.unreleased())
-          .setUnresolved(repair.unresolved() && !dismissed.test(work.id()))
+          .setUnresolved(
+              unresolved && state.get().notes().find(work.id(), RunNote.DISMISSED).isEmpty())
           .build();
+    }
+
+    /**
+     * Whether the state would have the run, if it were unresolved. The history's search has limits.
+     */
+    private boolean isRecorded(dev.signalbox.api.v1.Run message, Work work) {
+      return message.getJobVersion() > 0
+          && state.get().levels().of(work.id()).has(Feature.FAILURES)
+          && work.id().value() > state.get().failures().forgottenRun();
     }
 
     public Repair of(String job, Work work) {

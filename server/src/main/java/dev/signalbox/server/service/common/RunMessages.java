@@ -37,6 +37,7 @@ import dev.signalbox.core.schedule.Backfill;
 import dev.signalbox.core.text.Times;
 import dev.signalbox.core.token.SecretSeal;
 import dev.signalbox.core.validation.TaskSize;
+import dev.signalbox.core.value.SecretOutput;
 import dev.signalbox.jobfile.JobWriter;
 import dev.signalbox.jobfile.TaskLabels;
 import dev.signalbox.wire.SpecMessages;
@@ -202,7 +203,7 @@ public final class RunMessages {
               if (OutputPlan.isLarge(name, text)) {
                 message.addOmittedValues(name);
               } else {
-                message.putValues(name, text);
+                message.putValues(name, SecretOutput.hidden(text));
               }
             });
     if (task.firstStored() != null || !task.attempts().isEmpty()) {

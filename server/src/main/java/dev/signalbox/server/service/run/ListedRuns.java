@@ -9,7 +9,6 @@ import dev.signalbox.core.run.RunId;
 import dev.signalbox.server.raft.replica.RunHistory;
 import dev.signalbox.server.raft.search.RunRow;
 import dev.signalbox.server.service.common.RunMessages;
-import dev.signalbox.server.service.common.RunWork;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -48,7 +47,7 @@ final class ListedRuns {
                     new Listed(
                         RunRow.of(run),
                         RunMessages.brief(run),
-                        RunWork.of(run),
+                        Work.of(run),
                         RunErrors.of(run),
                         run.tasks().size()));
     loaded

@@ -29,6 +29,7 @@ import dev.signalbox.core.retry.PlannedRetry;
 import dev.signalbox.core.retry.RetryFamily;
 import dev.signalbox.core.retry.RetryPlanner.Plan;
 import dev.signalbox.core.retry.RetryPlanner.Selection;
+import dev.signalbox.core.retry.Work;
 import dev.signalbox.core.run.Origin;
 import dev.signalbox.core.run.Origin.Scope;
 import dev.signalbox.core.run.Reuse;
@@ -44,7 +45,6 @@ import dev.signalbox.server.rpc.Caller;
 import dev.signalbox.server.service.common.LaterRuns;
 import dev.signalbox.server.service.common.Roles;
 import dev.signalbox.server.service.common.RunFinder;
-import dev.signalbox.server.service.common.RunWork;
 import dev.signalbox.server.service.job.Diffs;
 import dev.signalbox.server.service.job.SubmissionRules;
 import java.util.ArrayList;
@@ -226,7 +226,7 @@ final class Retries {
 
   /** The plan itself warns of a repair by another retry. */
   private List<String> repairWarning() {
-    RunId repair = later.repairs().of(before.spec().name(), RunWork.of(before)).repairedBy();
+    RunId repair = later.repairs().of(before.spec().name(), Work.of(before)).repairedBy();
     return repair == null
             || !LevelRules.at(runs.replica().levels().active()).common().recovery().carriesOver()
             || later.family(before).stream().anyMatch(run -> run.id().equals(repair))

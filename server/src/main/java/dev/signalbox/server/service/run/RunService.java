@@ -10,7 +10,7 @@ import dev.signalbox.core.auth.Role;
 import dev.signalbox.core.dataset.Hold;
 import dev.signalbox.core.dataset.Holds;
 import dev.signalbox.core.dataset.trigger.RunStarts;
-import dev.signalbox.core.note.RunNote;
+import dev.signalbox.core.retry.Work;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunMetadata;
@@ -32,7 +32,6 @@ import dev.signalbox.server.service.common.RunFinder;
 import dev.signalbox.server.service.common.RunMessages;
 import dev.signalbox.server.service.common.RunReference;
 import dev.signalbox.server.service.common.RunWarnings;
-import dev.signalbox.server.service.common.RunWork;
 import dev.signalbox.server.service.job.SubmissionRules;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -51,10 +50,7 @@ public record RunService(
         runs,
         rules,
         new ListedRuns(runs.history()),
-        new LaterRuns(
-            runs.history(),
-            job -> runs.replica().jobs().currentName(job),
-            run -> runs.replica().state().notes().find(run, RunNote.DISMISSED).isPresent()));
+        new LaterRuns(runs.history(), () -> runs.replica().state()));
   }
 
   public void register(OperationTable table) {
@@ -140,7 +136,7 @@ public record RunService(
       return message;
     }
     int newer = Retries.newerVersion(run.submission(), runs.replica().jobs());
-    return later.repairs().addTo(message, RunWork.of(run)).toBuilder()
+    return later.repairs().addTo(message, Work.of(run)).toBuilder()
         .setNewerVersion(failed ? newer : 0)
         .addAllChangedJobs(
             failed || !run.submission().origin().hasWholeJob()

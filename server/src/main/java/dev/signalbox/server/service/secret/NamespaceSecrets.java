@@ -2,7 +2,12 @@ package dev.signalbox.server.service.secret;
 
 import dev.signalbox.core.access.SecretLocation;
 import dev.signalbox.core.access.TaskSecrets;
+import dev.signalbox.core.attempt.AttemptCommand;
+import dev.signalbox.core.job.FullName;
+import dev.signalbox.core.machine.Command;
 import dev.signalbox.core.token.SecretSeal;
+import dev.signalbox.core.value.SecretOutput;
+import dev.signalbox.core.value.Values;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -35,6 +40,29 @@ public final class NamespaceSecrets {
   /** Encrypts a secret for the replicated state. It can be decrypted only under this name. */
   public String seal(String fullName, String value) {
     return seal.seal(fullName, value);
+  }
+
+  /** Encrypts the secret outputs in a worker's report. Returns other commands unchanged. */
+  public Command sealOutputs(Command report) {
+    if (!(report instanceof AttemptCommand.ReportEnded end)) {
+      return report;
+    }
+    Values outputs = end.outcome().values();
+    for (Map.Entry<String, String> each : outputs.texts().entrySet()) {
+      SecretOutput.Pending pending = SecretOutput.Pending.in(each.getValue()).orElse(null);
+      if (pending != null) {
+        String label =
+            FullName.in(pending.namespace(), SecretOutput.NAME + end.key().run().value());
+        outputs =
+            outputs
+                .edit()
+                .putText(each.getKey(), SecretOutput.Sealed.textOf(seal(label, pending.plain())))
+                .build();
+      }
+    }
+    return outputs.equals(end.outcome().values())
+        ? end
+        : end.with(end.outcome().with(outputs), end.datasets());
   }
 
   /** Decrypts a task's secrets, omitting undecryptable ones and those in an external store. */

@@ -156,6 +156,7 @@ record ImageTasks(TaskSpec task, String url, String defaultEngine) {
         .with(TaskOption.PRIORITY, task.get(TaskOption.PRIORITY))
         .with(TaskOption.JOB_AT_MOST, task.get(TaskOption.JOB_AT_MOST))
         .with(TaskOption.RULES, task.get(TaskOption.RULES))
+        .with(TaskOption.STRICT, task.get(TaskOption.STRICT))
         .withTimeoutMs(task.timeoutMs())
         .withGraceMs(task.graceMs());
   }

@@ -40,7 +40,8 @@ final class RunChain {
           TaskOption.PRIORITY,
           TaskOption.JOB_AT_MOST,
           TaskOption.RESOURCES,
-          TaskOption.RULES);
+          TaskOption.RULES,
+          TaskOption.STRICT);
 
   private final TaskSpec task;
   private final RunProgram program;

@@ -9,6 +9,7 @@ import dev.signalbox.rows.output.FrameCodec;
 import dev.signalbox.server.platform.disk.Disk;
 import dev.signalbox.server.platform.disk.ReadableFile;
 import dev.signalbox.server.store.output.OutputCopies.Output;
+import dev.signalbox.worker.output.HeldLog;
 import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -43,7 +44,11 @@ public final class OutputStore implements OutputSource {
   private static final Pattern FRAMES_NAME =
       Pattern.compile("([1-9][0-9]{0,17})-([0-9]{1,9})-([1-9][0-9]{0,8})[.]frames");
   private static final List<String> SUFFIXES =
-      List.of(FRAMES_SUFFIX, Checkpoints.INDEX_SUFFIX, Checkpoints.TEXT_SUFFIX);
+      List.of(
+          FRAMES_SUFFIX,
+          Checkpoints.INDEX_SUFFIX,
+          Checkpoints.TEXT_SUFFIX,
+          FRAMES_SUFFIX + HeldLog.SUFFIX);
 
   private final Path dir;
   private final Set<Long> createdGroups = ConcurrentHashMap.newKeySet();

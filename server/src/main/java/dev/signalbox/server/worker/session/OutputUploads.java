@@ -3,6 +3,7 @@ package dev.signalbox.server.worker.session;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.server.platform.disk.Disk;
 import dev.signalbox.worker.background.Uncaught;
+import dev.signalbox.worker.output.HeldLog;
 import dev.signalbox.worker.session.WorkerContext;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -141,7 +142,8 @@ final class OutputUploads implements WorkerContext.Copies, AutoCloseable {
     List<Path> retained = keys.stream().map(this::file).toList();
     try (DirectoryStream<Path> all = Files.newDirectoryStream(directory)) {
       for (Path file : all) {
-        if (!retained.contains(file)) {
+        if (!retained.contains(file)
+            && retained.stream().map(HeldLog::of).noneMatch(file::equals)) {
           Files.deleteIfExists(file);
         }
       }

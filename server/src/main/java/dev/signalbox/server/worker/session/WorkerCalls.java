@@ -105,6 +105,7 @@ public final class WorkerCalls implements AutoCloseable {
   private final Replica replica;
   private final ClusterOutput outputs;
   private final UnaryOperator<TaskSecrets> decrypt;
+  private final UnaryOperator<Command> encrypt;
   private final CredentialBroker credentials;
   private final Executor blocking;
   private final Map<String, Session> sessions = new ConcurrentHashMap<>();
@@ -113,12 +114,14 @@ public final class WorkerCalls implements AutoCloseable {
       Cluster cluster,
       ClusterOutput outputs,
       UnaryOperator<TaskSecrets> decrypt,
+      UnaryOperator<Command> encrypt,
       CredentialBroker credentials,
       Executor blocking) {
     this.cluster = cluster;
     this.replica = cluster.replica();
     this.outputs = outputs;
     this.decrypt = decrypt;
+    this.encrypt = encrypt;
     this.credentials = credentials;
     this.blocking = blocking;
   }
@@ -405,7 +408,7 @@ public final class WorkerCalls implements AutoCloseable {
     }
     return replica
         .commands()
-        .report(command)
+        .report(encrypt.apply(command))
         .thenApply(
             decision -> UnsafeByteOperations.unsafeWrap(DecisionCodec.encodeForWorker(decision)))
         .thenApply(bytes -> ReportResponse.newBuilder().setDecision(bytes).build())

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.signalbox.core.alert.Digest;
 import dev.signalbox.core.alert.Incident;
+import dev.signalbox.core.alert.Unresolved;
 import dev.signalbox.core.registry.AlertEvent;
 import dev.signalbox.core.registry.JobMetadata;
 import java.util.List;
@@ -57,9 +58,30 @@ class AlertLinksTest {
   }
 
   @Test
+  void aRecoveryNamesWhatIsUnresolvedEvenWithoutDetails() {
+    var recovery =
+        new Incident(AlertEvent.RECOVERY, "fx", 9, 0, "after 1 failed")
+            .with("window 2", new Unresolved(1, List.of(7L)));
+    var digest = new Digest(1, 0, List.of(0, 1, 0, 0), List.of(recovery));
+
+    for (AlertMessage alert :
+        List.of(AlertText.message("ops", digest, UI), AlertText.withoutDetails("ops", digest))) {
+      assertThat(alert.text())
+          .contains(
+              "fx runs again, but 1 failure is unresolved (r7)", "signalbox retry r7 --failed")
+          .doesNotContain("recovered");
+      JsonNode body = JSON.valueToTree(alert.document());
+      assertThat(body.at("/first/0/event").asText()).isEqualTo("recovery");
+      assertThat(body.at("/first/0/unresolved_runs/0").asText()).isEqualTo("r7");
+    }
+  }
+
+  @Test
   void aJobsMetadataIsShownAsText() {
     var job = new JobMetadata("<!channel>\n  https://other.test", "ann", List.of("a", "b"));
-    var approval = new Incident(AlertEvent.APPROVAL, "nightly", 42, 0, "Publish?", "", job);
+    var approval =
+        new Incident(
+            AlertEvent.APPROVAL, "nightly", 42, 0, "Publish?", "", job, "", Unresolved.NONE);
     AlertMessage alert =
         AlertText.message("ops", new Digest(1, 0, List.of(0, 0, 0, 0, 1), List.of(approval)), UI);
     assertThat(alert.text().lines())

@@ -161,6 +161,7 @@ class RecipesTest {
       cli("cancel", id);
     }
     Run run = runs.ended(id);
+    assertThat(run.getWarningsList()).as("the warnings of %s", recipe).isEmpty();
     return run.getState()
         + run.getTasksList().stream().map(task -> "\n" + runs.result(run, task.getName())).toList();
   }

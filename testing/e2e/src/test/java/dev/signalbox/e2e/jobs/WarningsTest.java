@@ -74,4 +74,38 @@ class WarningsTest {
           .containsExactly(2.0);
     }
   }
+
+  @Test
+  void aStrictCopyStopsBeforeItsCommit() throws Exception {
+    Path orders = Files.writeString(temp.resolve("orders.csv"), "id,amount\n1,5\n2,6\n");
+    Path job =
+        Files.writeString(
+            temp.resolve("daily.yaml"),
+            """
+            strict: true
+            retries: 2
+            sql: SELECT * FROM read_csv('%1$s/orders.csv', header = true)
+            into: {datasource: 'duckdb:%1$s/db', table: t, mode: replace}
+            """
+                .formatted(temp));
+    try (TestServer server = TestServer.embedded(temp.resolve("data"))) {
+      ClusterClient cli = ClusterClient.of(server);
+      cli.succeeds("run", job.toString());
+      Files.writeString(orders, "error\nunavailable\n");
+      cli.fails("run", job.toString());
+
+      var run = server.api().get(GetRequest.newBuilder().setRun("r2").build());
+      assertThat(run.getMessage()).contains("SB-TASK-420", "copy.no-shared-column");
+      assertThat(run.getTasks(0).getAttemptsList()).hasSize(1);
+      assertThat(run.getWarningCodesList()).contains("copy.no-shared-column");
+      assertThat(
+              cli.succeeds(
+                  "sql",
+                  "--datasource",
+                  "duckdb:" + temp + "/db",
+                  "-e",
+                  "SELECT 'sum ' || sum(amount) FROM t"))
+          .contains("sum 11");
+    }
+  }
 }

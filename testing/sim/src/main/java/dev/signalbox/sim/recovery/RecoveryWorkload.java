@@ -187,10 +187,10 @@ public final class RecoveryWorkload extends Workload {
 
   private Repair repair(Run run) {
     return Repair.of(
-        Work.of(run, _ -> false),
+        Work.of(run),
         machine.history(JOB).stream()
             .filter(each -> each.id().compareTo(run.id()) > 0)
-            .map(each -> Work.of(each, _ -> false))
+            .map(Work::of)
             .iterator());
   }
 

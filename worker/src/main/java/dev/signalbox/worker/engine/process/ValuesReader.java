@@ -57,7 +57,9 @@ public record ValuesReader(
 
   /** Unreadable outputs fail a successful attempt. A failed attempt keeps its original error. */
   public static Outcome orFailure(Outcome ended, Outcome withValues) {
-    return ended.state() == AttemptState.SUCCEEDED || !withValues.values().isEmpty()
+    return ended.state() == AttemptState.SUCCEEDED
+            || !withValues.values().isEmpty()
+            || !withValues.warnings().isEmpty()
         ? withValues
         : ended;
   }
