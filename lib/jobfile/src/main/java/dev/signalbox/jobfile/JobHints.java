@@ -170,6 +170,7 @@ public final class JobHints {
         && SHELL_SCRIPT.matcher(script.text()).lookingAt()) {
       references(task, script.text(), false);
     }
+    PipeHints.of(task).ifPresent(hint -> add(task, hint));
     task.texts().forEach(text -> nearMisses(task, text));
     neverReplaced(
         task,
