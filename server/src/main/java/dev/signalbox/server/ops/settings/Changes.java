@@ -14,14 +14,19 @@ import dev.signalbox.core.access.SharedValue;
 import dev.signalbox.core.access.ValueCommand;
 import dev.signalbox.core.auth.GroupBinding;
 import dev.signalbox.core.auth.NamespacePolicy;
+import dev.signalbox.core.job.FullName;
+import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.machine.Command;
 import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.queue.NamespaceLoad;
+import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.StopCause;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.setting.ChangeSettings;
 import dev.signalbox.core.setting.Setting;
+import dev.signalbox.core.validation.Variables;
+import dev.signalbox.jobfile.FileWatcher;
 import dev.signalbox.server.raft.replica.Proposals;
 import dev.signalbox.server.raft.replica.ReplicatedState;
 import dev.signalbox.server.rpc.Caller;
@@ -33,10 +38,14 @@ import dev.signalbox.server.service.admin.DataSourceService;
 import dev.signalbox.server.service.admin.LimitService;
 import dev.signalbox.server.service.admin.PoolService;
 import dev.signalbox.server.service.admin.ValueService;
+import dev.signalbox.wire.doctor.Checks;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -57,6 +66,9 @@ final class Changes {
   private final String author;
   private final ReplicatedState replica;
   private final Recorder recorder = new Recorder();
+
+  /** By namespace and variable, so that each job is searched once. */
+  private final Map<String, Map<String, Set<String>>> variableUsers = new TreeMap<>();
 
   Changes(Services services, AuthStore auth, Caller caller, String author) {
     this.services = services;
@@ -138,8 +150,16 @@ final class Changes {
       case POOL ->
           new PoolService(replica, recorder)
               .delete(caller, DeletePoolRequest.newBuilder().setName(name).build());
-      case VARIABLE ->
-          recorder.last = new ValueCommand.ShareValue(SharedValue.Kind.VARIABLE, name, null, "");
+      case VARIABLE -> {
+        recorder.last = new ValueCommand.ShareValue(SharedValue.Kind.VARIABLE, name, null, "");
+        Set<String> jobs =
+            variableUsers
+                .computeIfAbsent(FullName.namespace(name), this::usersOfVariables)
+                .get(FullName.name(name));
+        if (jobs != null) {
+          warnings.accept(item + " is deleted; jobs that still use it: " + Checks.some(jobs));
+        }
+      }
       case CONNECTION -> {
         var request = DeleteConnectionRequest.newBuilder().setName(name).build();
         Optional.of(connections().delete(caller, request).getProblem())
@@ -149,6 +169,18 @@ final class Changes {
       case SECRET -> throw new IllegalArgumentException("secrets are never deleted");
     }
     return recorded(null);
+  }
+
+  private Map<String, Set<String>> usersOfVariables(String namespace) {
+    Map<String, Set<String>> users = new TreeMap<>();
+    for (RegisteredJob job : replica.jobs().inNamespace(namespace).toList()) {
+      Set<String> names = new TreeSet<>(Variables.expected(job.spec()));
+      names.addAll(job.schedule().on().variables());
+      job.spec().allTasks().forEach(task -> names.addAll(task.get(TaskOption.READS_VARS)));
+      String owner = FileWatcher.ownerOf(job.name(), job::spec).orElse(job.name());
+      names.forEach(name -> users.computeIfAbsent(name, _ -> new TreeSet<>()).add(owner));
+    }
+    return users;
   }
 
   private Change recorded(@Nullable Object value) {

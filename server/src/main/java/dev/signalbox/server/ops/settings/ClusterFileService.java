@@ -7,6 +7,7 @@ import dev.signalbox.api.v1.ClusterFile;
 import dev.signalbox.api.v1.ClusterFilesGrpc;
 import dev.signalbox.api.v1.ClusterPlan;
 import dev.signalbox.core.access.SharedValue;
+import dev.signalbox.core.access.TaskVariables;
 import dev.signalbox.core.auth.AuthState;
 import dev.signalbox.core.auth.Lockout;
 import dev.signalbox.core.error.ErrorCode;
@@ -29,11 +30,12 @@ import dev.signalbox.server.rpc.ServiceException;
 import dev.signalbox.server.security.auth.AuthStore;
 import dev.signalbox.server.service.Services;
 import dev.signalbox.server.service.alert.ConnectionChannels;
+import dev.signalbox.wire.doctor.Checks;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -65,7 +67,7 @@ public record ClusterFileService(Services services, AuthStore auth) {
         .build();
   }
 
-  private ApplyClusterFileResponse apply(Caller caller, ApplyClusterFileRequest request) {
+  ApplyClusterFileResponse apply(Caller caller, ApplyClusterFileRequest request) {
     for (int tries = 1; ; tries++) {
       Planned planned = plan(caller, request, () -> {});
       ClusterPlan plan = planned.plan();
@@ -94,15 +96,16 @@ public record ClusterFileService(Services services, AuthStore auth) {
     var file = new ClusterFileReader(request.getText(), name, changes);
     ClusterPlan.Builder plan = ClusterPlan.newBuilder();
     List<Command> commands = new ArrayList<>();
-    file.listed()
-        .forEach(
-            (item, change) -> {
-              Object before = current.containsKey(item) ? current.get(item) : setByTask(item, plan);
-              if (!Objects.equals(before, change.value())) {
-                plan.addChanges(message(item, before, change.value()));
-                commands.add(change.command());
-              }
-            });
+    Map<Item, Changes.Change> listed = new LinkedHashMap<>(file.listed());
+    keepTaskVariables(listed, request.getPrune(), plan);
+    listed.forEach(
+        (item, change) -> {
+          Object before = current.get(item);
+          if (!Objects.equals(before, change.value())) {
+            plan.addChanges(message(item, before, change.value()));
+            commands.add(change.command());
+          }
+        });
     current.forEach(
         (item, before) -> {
           if (file.listed().containsKey(item) || isPermanent(item)) {
@@ -151,19 +154,28 @@ public record ClusterFileService(Services services, AuthStore auth) {
         || item.equals(new Item(Item.Kind.QUEUE, JobSpec.QUEUE_DEFAULT));
   }
 
-  /** The value of a listed variable that a task has set since. */
-  private @Nullable Object setByTask(Item item, ClusterPlan.Builder plan) {
-    Optional<SharedValue> variable =
-        auth.replica()
-            .values()
-            .get(SharedValue.Kind.VARIABLE, item.name())
-            .filter(_ -> item.kind() == Item.Kind.VARIABLE);
-    variable.ifPresent(
-        value ->
-            plan.addWarnings(
-                "%s was set by %s; remove it from the file to keep the values that tasks set"
-                    .formatted(item, value.author())));
-    return variable.map(SharedValue::text).orElse(null);
+  /** Removes the variables that a task has set last from the listed entries, and says so. */
+  private void keepTaskVariables(
+      Map<Item, Changes.Change> listed, boolean prune, ClusterPlan.Builder plan) {
+    List<String> unlisted = new ArrayList<>();
+    for (SharedValue value : auth.replica().values().all(SharedValue.Kind.VARIABLE)) {
+      if (!TaskVariables.isSetByTask(value)) {
+        continue;
+      }
+      Changes.Change change = listed.remove(new Item(Item.Kind.VARIABLE, value.name()));
+      if (change == null) {
+        unlisted.add(value.name());
+      } else if (!value.text().equals(change.value())) {
+        plan.addWarnings(
+            "variable %1$s keeps the value that %2$s has set; to overwrite it, run: signalbox variable set %1$s VALUE"
+                .formatted(value.name(), value.author()));
+      }
+    }
+    if (prune && !unlisted.isEmpty()) {
+      plan.addWarnings(
+          "--prune keeps the variables that tasks have set: %s; to delete one, run: signalbox variable delete NAME"
+              .formatted(Checks.some(unlisted)));
+    }
   }
 
   private ChangeTogether together(List<Command> commands) {
