@@ -233,4 +233,29 @@ class RepairPlanTest {
         .startsWith(
             "A repair cannot complete 2026-02-22, because no job will add the data to clicks");
   }
+
+  @ParameterizedTest
+  @CsvSource({"0, 'produces: week'", "1, 'produces: week'", "0, 'reads: a'", "1, 'reads: a'"})
+  void rollingWindowsBeginWithTheFirstRun(int exitCode, String keys) {
+    job("rolling", "schedule: '0 3 * * *', window: 7d, " + keys);
+    data.passUntil("02T03");
+    driver.exit(data.oldest(), exitCode);
+
+    assertThat(planned("rolling")).hasSize(exitCode);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"'reads: orders'", "'produces: side'"})
+  void theGapsOfAnUnrelatedJobAreNotListed(String keys) {
+    job("load", DAILY + "produces: orders");
+    job("revenue", "on: {all: orders}, produces: revenues");
+    job("report", "on: {all: revenues}, reads: side");
+    job("other", DAILY + "after: {datasets: rates}, " + keys);
+    data.update("rates", "2026-03-01", "2026-03-02");
+    data.drainUntil("04T05");
+
+    assertThat(plan("other").notes().get("other")).anyMatch(note -> note.startsWith("lacks"));
+    assertThat(plan("revenue").notes()).isEmpty();
+    assertThat(plan("revenue").runs()).isEmpty();
+  }
 }

@@ -17,6 +17,8 @@ final class JobHistory {
   /** By key. The empty key includes all others. */
   private final Map<String, Long> starts = new LinkedHashMap<>();
 
+  private final Map<String, Long> firstEnds = new LinkedHashMap<>();
+
   /** The first recorded windows of the keys whose coverage may have lost earlier ones. */
   private final Map<String, DataWindow> recordedFrom = new LinkedHashMap<>();
 
@@ -55,6 +57,15 @@ final class JobHistory {
   private void add(String key, DataWindow window) {
     starts.merge("", window.tick().fromMs(), Math::min);
     starts.merge(key, window.tick().fromMs(), Math::min);
+    firstEnds.merge("", window.tick().toMs(), Math::min);
+    firstEnds.merge(key, window.tick().toMs(), Math::min);
+  }
+
+  /** Whether a scheduled window is older than the first. Rolling windows still overlap that. */
+  boolean predates(String key, DataWindow window) {
+    return !job.schedule().isNone()
+        && window.tick().fromMs() < knownMs(key)
+        && window.tick().toMs() < firstEnds.getOrDefault(key, 0L);
   }
 
   /** The start of all keys, or {@link Long#MAX_VALUE} if the job has no history. */

@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 final class RepairJobs {
   private final DatasetFacts state;
   private final Lineage lineage;
+  private final Set<String> related;
   private final Set<String> chosen;
   private final Set<String> keyedBelow;
   private final Set<String> ordered = new LinkedHashSet<>();
@@ -22,7 +23,9 @@ final class RepairJobs {
   RepairJobs(DatasetFacts state, RepairPlan.Scope scope) {
     this.state = state;
     this.lineage = state.lineage();
-    this.chosen = closure(closure(scope.jobs(), this::below), this::above);
+    this.related = closure(scope.jobs(), this::below);
+    this.chosen = closure(related, this::above);
+    related.addAll(closure(scope.jobs(), this::above));
     Set<String> all = closure(chosen, this::below);
     Set<String> seen = new TreeSet<>();
     all.forEach(job -> sort(job, all, seen));
@@ -39,6 +42,11 @@ final class RepairJobs {
    */
   boolean isChosen(String job) {
     return chosen.contains(job);
+  }
+
+  /** Whether the job is upstream or downstream, and does not only share a consumer. */
+  boolean isRelated(String job) {
+    return related.contains(job);
   }
 
   /** Whether the job has no keys, but is downstream of a job with keys that is to be repaired. */

@@ -80,6 +80,7 @@ public final class RepairPlan {
   private final PartStates states;
   private final Scope scope;
   private final Times times;
+  private final RepairJobs jobs;
   private final Map<String, List<Item>> runs = new LinkedHashMap<>();
   private final Map<String, Set<String>> notes = new LinkedHashMap<>();
   private final Map<String, Set<Long>> ownFailures = new LinkedHashMap<>();
@@ -92,7 +93,7 @@ public final class RepairPlan {
     this.states = new PartStates(state);
     this.scope = scope;
     this.times = times;
-    var jobs = new RepairJobs(state, scope);
+    this.jobs = new RepairJobs(state, scope);
     jobs.ordered()
         .forEach(name -> state.jobs().get(name).ifPresent(job -> plan(job, jobs.isChosen(name))));
     jobs.ordered().stream()
@@ -364,6 +365,7 @@ public final class RepairPlan {
               .ifPresent(first -> noteForgotten(first, given));
           search
               .windows(key, firstMs)
+              .filter(window -> given || !history.predates(key, window))
               .takeWhile(_ -> unrun <= UNRUN_MAX)
               .forEach(window -> examine(key, window, chosen && window.tick().toMs() > firstMs));
         }
@@ -416,8 +418,8 @@ public final class RepairPlan {
                       || need.datasets().stream().anyMatch(coming))))) {
         add(key, window, (triggered || waits) ? Reason.DOWNSTREAM : Reason.MISSING);
       }
-      for (String input :
-          (expected && (waits || !job.schedule().isNone())) ? absent : List.<String>of()) {
+      boolean noted = expected && (waits || !job.schedule().isNone()) && jobs.isRelated(job.name());
+      for (String input : noted ? absent : List.<String>of()) {
         Gaps.Gap gap = new Gaps(state, key, window).of(input);
         if (gap.outlook() != Gaps.Outlook.EXPECTED) {
           note(job, "lacks dataset %s for %s; run: %s".formatted(input, window, gap.command()));
