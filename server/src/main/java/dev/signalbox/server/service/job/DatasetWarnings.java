@@ -1,22 +1,30 @@
 package dev.signalbox.server.service.job;
 
 import dev.signalbox.core.dataset.Lineage;
+import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.CopySpec;
 import dev.signalbox.core.job.FullName;
+import dev.signalbox.core.job.PathPattern;
+import dev.signalbox.core.job.Replication;
+import dev.signalbox.core.job.TableDataset;
 import dev.signalbox.core.registry.DatasetEdge;
 import dev.signalbox.core.registry.DatasetGraph;
 import dev.signalbox.core.registry.JobChange;
 import dev.signalbox.core.registry.JobDefinition;
+import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.state.State;
 import dev.signalbox.core.text.Nearest;
 import dev.signalbox.server.rpc.Caller;
 import dev.signalbox.server.service.common.ListQueries;
 import dev.signalbox.server.service.common.Roles;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -53,12 +61,14 @@ record DatasetWarnings(Caller caller, State state) {
                     consumers(after.apply(name))
                         .map(jobs -> removed(name, jobs) + writer(after.apply(name)))
                         .stream());
-    return Stream.of(removed, unknownInputs(edges, declared, after), events(changes, declared))
+    return Stream.of(
+            removed, unknownInputs(changes, edges, declared, after), events(changes, declared))
         .flatMap(warnings -> warnings.limit(WARNINGS_MAX))
         .toList();
   }
 
   private Stream<String> unknownInputs(
+      List<JobChange> changes,
       SortedMap<String, List<DatasetEdge>> edges,
       DatasetGraph declared,
       Function<String, List<DatasetEdge>> after) {
@@ -72,6 +82,10 @@ record DatasetWarnings(Caller caller, State state) {
             name ->
                 state.datasets().get(name).isEmpty()
                     && state.lineage().ofDataset(name).noneMatch(DatasetWarnings::produces))
+        .filter(
+            name ->
+                consumers(after.apply(name)).isPresent()
+                    && !isReplica(name, changes, edges.keySet()))
         .flatMap(
             name ->
                 consumers(after.apply(name))
@@ -81,6 +95,42 @@ record DatasetWarnings(Caller caller, State state) {
                                 + writer(after.apply(name))
                                 + similar(name, after.apply(name), declared))
                     .stream());
+  }
+
+  /** The graph learns of a replica only when it is first written. */
+  private boolean isReplica(String dataset, List<JobChange> changes, Set<String> changed) {
+    String namespace = FullName.namespace(dataset);
+    return Stream.concat(
+            changes.stream()
+                .flatMap(change -> Stream.ofNullable(change.definition()))
+                .map(JobDefinition::spec),
+            state
+                .jobs()
+                .inNamespace(namespace)
+                .filter(job -> !changed.contains(job.name()))
+                .map(RegisteredJob::spec))
+        .filter(job -> FullName.namespace(job.name()).equals(namespace))
+        .flatMap(job -> job.allTasks().stream())
+        .anyMatch(
+            task ->
+                task.action() instanceof Action.Copy copy
+                    && mayReplicate(copy.target(), FullName.name(dataset)));
+  }
+
+  private static boolean mayReplicate(CopySpec copy, String dataset) {
+    Replication source = copy.replication();
+    String table = plain(source.lists() ? source.targetOf(dataset) : copy.targetTable());
+    Predicate<String> matches =
+        pattern -> PathPattern.matchesName(plain(source.targetOf(pattern)), table);
+    return copy.replicates()
+        && TableDataset.name(copy.datasource(), table).equals(Optional.of(dataset))
+        && (!source.lists()
+            || (source.tables().stream().anyMatch(matches)
+                && source.exclude().stream().noneMatch(matches)));
+  }
+
+  private static String plain(String table) {
+    return table.replace("\"", "").toLowerCase(Locale.ROOT);
   }
 
   private static List<DatasetEdge> edgesOf(@Nullable JobDefinition job) {
