@@ -36,7 +36,7 @@ final class OldReadiness {
 
   static class Level6 extends ReadinessRules {
     @Override
-    public boolean advisesOnExpiry() {
+    public boolean advisesOnRecovery() {
       return false;
     }
 

@@ -113,7 +113,9 @@ class ReadinessTest {
     String reason = "waits for " + wait + "; retry that run, or run: signalbox job release c";
     assertThat(data.reasons("c"))
         .containsExactly(reason + "; if that run has expired, run: signalbox repair load");
-    assertThat(data.alerts(AlertEvent.BLOCKED)).hasSize(2).contains("c: " + reason);
+    assertThat(data.alerts(AlertEvent.BLOCKED))
+        .hasSize(2)
+        .contains("c: " + reason + "; to repair it, run: signalbox repair load");
     release("c", false);
     assertThat(warnings()).containsExactly("started without waiting for " + wait);
     assertThat(data.drain()).containsExactly("c 2026-02-01 a2 a3");

@@ -2,10 +2,10 @@ package dev.signalbox.core.dataset.query;
 
 import dev.signalbox.core.dataset.Completeness;
 import dev.signalbox.core.dataset.Inbox;
+import dev.signalbox.core.dataset.trigger.BlockedWaits;
 import dev.signalbox.core.dataset.trigger.Blocker;
 import dev.signalbox.core.dataset.trigger.DatasetTriggers;
 import dev.signalbox.core.dataset.trigger.Match;
-import dev.signalbox.core.dataset.trigger.Readiness;
 import dev.signalbox.core.dataset.trigger.TriggerView;
 import dev.signalbox.core.machine.StateView;
 import dev.signalbox.core.registry.DatasetCondition;
@@ -110,7 +110,7 @@ public final class TriggerReasons {
   }
 
   private List<Reason> waits(Match match) {
-    return Readiness.ofMatch(state, job, match).stream()
+    return BlockedWaits.ofPending(state, job, match).stream()
         .map(each -> new Reason(advice(each), each.needsUser()))
         .toList();
   }

@@ -4,6 +4,7 @@ import dev.signalbox.core.dataset.Completeness;
 import dev.signalbox.core.dataset.DatasetRequest;
 import dev.signalbox.core.dataset.DatasetsChanged;
 import dev.signalbox.core.dataset.FreshnessAlerts;
+import dev.signalbox.core.dataset.Hold;
 import dev.signalbox.core.dataset.Inbox;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.FullName;
@@ -66,7 +67,7 @@ public final class BlockedWaits {
             job,
             "waits for "
                 + blocker.advise(job, state.lineage(), visible)
-                + (blocker.needsUser() ? "" : late));
+                + (blocker.needsUser() ? repair(state, blocker, visible) : late));
       } else {
         Inbox own = state.datasets().inbox(job, key);
         if (own.wakingBy(lateMs).wakeMs() != own.wakeMs()) {
@@ -74,6 +75,42 @@ public final class BlockedWaits {
         }
       }
     }
+  }
+
+  /** Advises a repair of the job whose failed run blocks, and counts its other failed runs. */
+  private static String repair(TriggerView state, Blocker blocker, Predicate<String> visible) {
+    if (blocker.kind() != Blocker.Kind.FAILED
+        || !visible.test(blocker.job())
+        || !state.readinessRules().advisesOnRecovery()) {
+      return "";
+    }
+    Stream<Hold> failures = state.datasets().holds().failuresOf(blocker.job());
+    long others = failures.map(Hold::run).filter(run -> run != blocker.run()).distinct().count();
+    String count = " and " + others + " other failed run" + (others == 1 ? "" : "s");
+    return "; to repair it"
+        + (others == 0 ? "" : count)
+        + ", run: signalbox repair "
+        + blocker.job();
+  }
+
+  /**
+   * What blocks pending updates. A window that begins before an input's first data, such as the
+   * first month of a roll-up, gets the advice to discard it. Its id does not change as the rest of
+   * the window arrives, so it alerts once.
+   */
+  public static List<Blocker> ofPending(TriggerView state, RegisteredJob job, Match match) {
+    List<Blocker> blockers = Readiness.ofMatch(state, job, match);
+    DataWindow window = match.window();
+    if (window == null || !state.readinessRules().advisesOnRecovery()) {
+      return blockers;
+    }
+    return blockers.stream()
+        .map(
+            each ->
+                each.isBeforeHistory(state, window)
+                    ? each.discardable(job.name(), match.key())
+                    : each)
+        .toList();
   }
 
   /** Describes the most urgent blocker, naming only jobs in this job's namespace. */

@@ -79,7 +79,7 @@ public record Blocker(
         + ((gap.outlook() == Gaps.Outlook.UNKNOWN && visible.test(gap.subject()))
             ? gap.ifEmpty()
             : "")
-        + ((kind == Kind.FAILED && visible.test(job) && state.readinessRules().advisesOnExpiry())
+        + ((kind == Kind.FAILED && visible.test(job) && state.readinessRules().advisesOnRecovery())
             ? "; if that run has expired, run: signalbox repair " + job
             : "");
   }
@@ -88,6 +88,28 @@ public record Blocker(
     return visible.test(gap.subject())
         ? gap.command() + gap.ifEmpty()
         : "signalbox job release --force " + consumer;
+  }
+
+  /** Whether the missing input has data, but only from later than the window's start. */
+  boolean isBeforeHistory(TriggerView state, DataWindow window) {
+    return kind == Kind.NO_DATA
+        && (gap.isBeforeHistory() || gap.outlook() == Gaps.Outlook.UNKNOWN)
+        && state
+            .datasets()
+            .coverage(gap.subject())
+            .first()
+            .filter(first -> first.tick().fromMs() > window.tick().fromMs())
+            .isPresent();
+  }
+
+  Blocker discardable(String consumer, String key) {
+    String advice =
+        gap.ifEmpty()
+            + "; to skip that window, drop all pending runs after its end with: signalbox dataset discard "
+            + consumer;
+    var longer =
+        new Gaps.Gap(gap.outlook(), gap.subject(), gap.command(), gap.isBeforeHistory(), advice);
+    return new Blocker(kind, dataset, job, gapId(dataset + " " + key, 0), detail, longer);
   }
 
   static Blocker of(Hold hold, String input, @Nullable DataWindow window) {

@@ -33,7 +33,7 @@ public record Gaps(DatasetFacts state, String key, DataWindow window) {
    *
    * @param subject the job or dataset that the command names
    * @param isBeforeHistory whether only a repair with an earlier start fills the gap
-   * @param ifEmpty a clause to append, with the command for keys that have no data; or empty
+   * @param ifEmpty a clause to append, with other commands that end the wait; or empty
    */
   public record Gap(
       Outlook outlook, String subject, String command, boolean isBeforeHistory, String ifEmpty) {

@@ -25,8 +25,8 @@ public class ReadinessRules extends RecordingRules {
     return true;
   }
 
-  /** Whether the advice for a wait, which alerts store, mentions an expired run. */
-  public boolean advisesOnExpiry() {
+  /** Whether the advice for a wait, which alerts store, names a repair or a discard. */
+  public boolean advisesOnRecovery() {
     return true;
   }
 
@@ -69,7 +69,7 @@ public class ReadinessRules extends RecordingRules {
 
   /** Whether the candidate run can start. Alerts if a failed run blocks it. */
   public boolean isReady(Step<? extends TriggerView> step, RegisteredJob job, Match match) {
-    List<Blocker> blockers = Readiness.ofMatch(step.state(), job, match);
+    List<Blocker> blockers = BlockedWaits.ofPending(step.state(), job, match);
     BlockedWaits.alert(step, job.name(), match.key(), blockers, match.sinceMs(step.state(), job));
     return blockers.isEmpty();
   }
