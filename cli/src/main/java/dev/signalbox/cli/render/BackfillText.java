@@ -9,6 +9,8 @@ import dev.signalbox.cli.text.Table;
 import dev.signalbox.cli.text.Table.Cell;
 import dev.signalbox.cli.text.Times;
 import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.Function;
 
@@ -26,7 +28,21 @@ public final class BackfillText {
   }
 
   public String begun(Backfill backfill) {
-    return with(backfill, BackfillText::begunOne);
+    return with(backfill, each -> begunOne(each) + windows(each));
+  }
+
+  /** A range selects scheduled times, so its windows are often not the days that it names. */
+  private String windows(Backfill backfill) {
+    List<Tick> ticks = new ArrayList<>(backfill.getWaitingList());
+    backfill.getRunningList().forEach(run -> ticks.add(run.getTick()));
+    ticks.sort(Comparator.comparing(tick -> Times.instant(tick.getTime())));
+    // The response omits the times whose runs have already ended.
+    if (ticks.isEmpty() || ticks.size() < backfill.getRuns()) {
+      return "";
+    }
+    return "  for the data from %s until %s (%s)\n"
+        .formatted(
+            time(ticks.getFirst().getWindowStart()), time(ticks.getLast().getWindowEnd()), zone);
   }
 
   /** Describes the jobs that the backfill's datasets can trigger; empty if there are none. */

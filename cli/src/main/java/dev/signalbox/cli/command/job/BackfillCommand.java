@@ -189,7 +189,9 @@ public final class BackfillCommand extends ClientCommand {
         .document(
             backfill,
             () ->
-                (dryRun ? inZoneOf(backfill.getJob()).wouldRun(backfill) : text().begun(backfill))
+                (dryRun
+                        ? inZoneOf(backfill.getJob()).wouldRun(backfill)
+                        : inZoneOf(backfill.getJob()).begun(backfill))
                     + BackfillText.unready(backfill)
                     + BackfillText.triggered(backfill, downstream));
     return ExitCode.SUCCEEDED;

@@ -9,6 +9,7 @@ import dev.signalbox.api.v1.PreviewScheduleRequest;
 import dev.signalbox.api.v1.SchedulePreview;
 import dev.signalbox.api.v1.TaskGraph;
 import dev.signalbox.core.auth.Role;
+import dev.signalbox.core.dataset.TriggerWindows;
 import dev.signalbox.core.job.Assets;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.registry.JobVersion;
@@ -115,6 +116,8 @@ public record JobDetailService(JobService jobs) {
               new ScheduleTimes(job.schedule()).after(lastMs, count).ticks().stream())
           .limit(count)
           .forEach(tick -> preview.addTicks(BackfillService.message(tick)));
+    } else if (TriggerWindows.applyTo(job.schedule())) {
+      preview.setTimeZone(new TriggerTimes(jobs.replica().state(), job).zone().getId());
     }
     return preview.build();
   }

@@ -14,7 +14,6 @@ import dev.signalbox.jobfile.schedule.ScheduleTimes;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
-import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,7 +33,7 @@ public record TriggerTimes(State state, RegisteredJob job) {
     return TriggerWindows.sources(state.lineage(), job).stream()
         .findFirst()
         .map(source -> ZoneId.of(source.timezone()))
-        .orElse(ZoneOffset.UTC);
+        .orElse(ZoneId.of("UTC"));
   }
 
   /** The times in the range. A list longer than {@link BackfillOrder#TICKS_MAX} is incomplete. */

@@ -10,6 +10,7 @@ import dev.signalbox.api.v1.BackfillRequest;
 import dev.signalbox.api.v1.ControlBackfillRequest;
 import dev.signalbox.api.v1.JobDocument;
 import dev.signalbox.api.v1.ListBackfillsRequest;
+import dev.signalbox.api.v1.PreviewScheduleRequest;
 import dev.signalbox.server.rpc.Caller;
 import dev.signalbox.server.rpc.ServiceException;
 import dev.signalbox.server.rpc.ServiceLimits;
@@ -120,5 +121,14 @@ final class BackfillServiceTest {
                 .code()
                 .id())
         .isEqualTo("SB-BACKFILL-404");
+  }
+
+  @Test
+  void aTriggeredJobShowsItsTimesInTheZoneOfItsRange() {
+    keep("load", "schedule: {cron: 0 3 * * *, timezone: Europe/Berlin}\nscript: x\nproduces: a");
+    keep("revenue", "on: {all: a}\nscript: x");
+    var request = PreviewScheduleRequest.newBuilder().setJob("revenue").build();
+    assertThat(new JobDetailService(runs.jobs()).previewSchedule(CALLER, request).getTimeZone())
+        .isEqualTo("Europe/Berlin");
   }
 }
