@@ -19,6 +19,7 @@ record FailureAdvice(boolean hasOwnDirectory, boolean stopsOnError) {
   private static final Pattern MISSING =
       Pattern.compile(
           "(?i)no such file|no program '[^']*' on|no files found|(cannot|can't|could not) open|\\./\\S+: not found|file .*does not exist");
+  private static final Pattern REMOTE = Pattern.compile("the file \"[\\w./-]+:");
   private static final Pattern UNTRUSTED =
       Pattern.compile("(?i)invalid peer certificate|certificate.verify.failed|UnknownIssuer");
   private static final Pattern PATH =
@@ -49,6 +50,7 @@ record FailureAdvice(boolean hasOwnDirectory, boolean stopsOnError) {
     if (!hasOwnDirectory
         || !MISSING.matcher(outcome.message()).find()
         || outcome.message().contains("assets")
+        || REMOTE.matcher(outcome.message()).find()
         || !path.find()) {
       return outcome;
     }

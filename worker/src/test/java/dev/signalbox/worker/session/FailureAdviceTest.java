@@ -40,6 +40,7 @@ class FailureAdviceTest {
           """
           1 => cat: /srv/data.csv: No such file or directory
           1 => drop:in/data.csv: No such file
+          1 => cannot copy into raw.fx: the file "inbox:fx/2026-10-04.csv" does not exist
           1 => data.csv has 3 invalid rows
           127 => sh: 1: psql: not found
           0 => cat: data.csv: No such file or directory

@@ -55,12 +55,14 @@ public final class Checks {
     return checks.stream().map(each -> each.getNode().isEmpty() ? on(node, each) : each).toList();
   }
 
-  /** A duration, rounded down to its largest unit or two. */
+  /** A duration, rounded down to a unit that suits its length. */
   public static String span(long ms) {
     long unitMs;
     if (ms >= Duration.ofDays(2).toMillis()) {
       return Duration.ofMillis(ms).toDays() + " days";
-    } else if (ms >= Duration.ofHours(1).toMillis()) {
+    } else if (ms >= Duration.ofHours(3).toMillis()) {
+      unitMs = 3_600_000;
+    } else if (ms >= Duration.ofMinutes(2).toMillis()) {
       unitMs = 60_000;
     } else {
       unitMs = ms >= 1_000 ? 1_000 : 1;

@@ -94,9 +94,18 @@ record CaService(AuthStore store, ClusterAdmin admin, NodeSecurity node) {
         status.getPendingNodesCount()
             - (request.getWithoutDeparted() ? status.getDepartedWorkersCount() : 0);
     if (!request.getForce() && tokens.size() + nodes + status.getPendingBootstrapsCount() > 0) {
+      boolean onlyDeparted =
+          tokens.size() + status.getPendingBootstrapsCount() == 0
+              && status.getPendingNodesCount() == status.getDepartedWorkersCount();
       throw AuthErrors.conflict(
-          "a former CA is still in use (tokens: %d, nodes: %d, bootstrap directories: %d); see signalbox auth ca status, or add --force"
-              .formatted(tokens.size(), nodes, status.getPendingBootstrapsCount()));
+          "a former CA is still in use (tokens: %d, nodes: %d, bootstrap directories: %d); see signalbox auth ca status, or add %s"
+              .formatted(
+                  tokens.size(),
+                  nodes,
+                  status.getPendingBootstrapsCount(),
+                  onlyDeparted
+                      ? "--without-departed, because these nodes are all departed workers"
+                      : "--force"));
     }
     // Retiring the CA is not enough: a holder could put the new CA's id into the token's text.
     tokens.forEach(new Tokens(store)::revoke);

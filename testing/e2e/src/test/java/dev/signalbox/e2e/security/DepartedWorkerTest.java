@@ -46,6 +46,9 @@ class DepartedWorkerTest {
       // Without the option, a worker that is only stopped is still protected.
       assertThat(Launcher.run("auth", "ca", "retire", dataDir).err()).contains("nodes: 1");
       Await.until(
+          "only the worker is left",
+          () -> Launcher.run("auth", "ca", "retire", dataDir).err().contains("--without-departed"));
+      Await.until(
           "the CA is retired",
           () ->
               Launcher.run("auth", "ca", "retire", "--without-departed", dataDir).exitCode() == 0);
