@@ -1,6 +1,9 @@
 package dev.signalbox.core.auth;
 
-/** Decides whether a change of group roles leaves the cluster without an administrator. */
+/**
+ * Decides whether a change of tokens, groups or the provider leaves the cluster without an
+ * administrator.
+ */
 public final class Lockout {
   private Lockout() {}
 

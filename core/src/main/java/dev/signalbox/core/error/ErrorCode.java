@@ -38,7 +38,7 @@ public enum ErrorCode {
   UNAUTHENTICATED("SB-AUTH-401", Status.UNAUTHENTICATED, Retry.NO, "credentials are missing, expired, revoked, forged or from another cluster, or the call does not use TLS", "run `signalbox login`; start a server or worker with a new `--join-token`"),
   FORBIDDEN("SB-AUTH-403", Status.FORBIDDEN, Retry.NO, "the caller lacks a [role](../operations/teams.md#roles), or is not the user who started this local server", "ask an admin for the role that the message names"),
   AUTH_NOT_FOUND("SB-AUTH-404", Status.NOT_FOUND, Retry.NO, "the token or node does not exist", "list them with `signalbox auth token list` or `auth node list`"),
-  AUTH_CONFLICT("SB-AUTH-409", Status.CONFLICT, Retry.NO, "the cluster is not ready for this step of [securing it](../operations/security.md), or a revocation would break its quorum", "do what the message says"),
+  AUTH_CONFLICT("SB-AUTH-409", Status.CONFLICT, Retry.NO, "the cluster is not ready for this step of [securing it](../operations/security.md), or a change would break its quorum or lock out its last administrator", "do what the message says"),
   AUTH_LIMIT("SB-AUTH-429", Status.EXHAUSTED, Retry.NO, "the cluster has 50,000 tokens, or as many node identities", "revoke unused tokens; they stop counting after 7 days"),
   BACKFILL_INVALID("SB-BACKFILL-400", Status.INVALID, Retry.NO, "the backfill's time range does not fit the job's schedule", "correct --from and --to as the message says; `signalbox next JOB` shows the schedule"),
   BACKFILL_NOT_FOUND("SB-BACKFILL-404", Status.NOT_FOUND, Retry.NO, "the backfill does not exist, or ended long ago", "list the backfills with `signalbox backfill list`"),

@@ -6,15 +6,16 @@ import dev.signalbox.api.v1.ListGroupsResponse;
 import dev.signalbox.core.auth.GroupBinding;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.server.rpc.AuthErrors;
+import dev.signalbox.server.rpc.Caller;
 import dev.signalbox.server.security.auth.AuthStore;
 import dev.signalbox.wire.GrantMessages;
 import java.util.Optional;
 
 /** Handles the API calls that assign roles to identity provider groups. */
 record GroupCalls(AuthStore store) {
-  GroupRoles set(GroupRoles request) {
+  GroupRoles set(Caller caller, GroupRoles request) {
     GroupBinding binding = store.binding(request.getGroup(), request.getGrantsList());
-    store.update(GroupBinding.KIND, binding.group(), _ -> Optional.of(binding));
+    store.updateKeepingAdmin(caller, GroupBinding.KIND, binding.group(), _ -> Optional.of(binding));
     return message(binding);
   }
 
@@ -28,7 +29,7 @@ record GroupCalls(AuthStore store) {
         .build();
   }
 
-  GroupRoles delete(String group) {
+  GroupRoles delete(Caller caller, String group) {
     GroupBinding binding =
         store
             .now()
@@ -38,7 +39,7 @@ record GroupCalls(AuthStore store) {
                     AuthErrors.notFound(
                         "group %s has no roles; see: signalbox auth group list"
                             .formatted(Quoting.quote(group))));
-    store.update(GroupBinding.KIND, group, _ -> Optional.empty());
+    store.updateKeepingAdmin(caller, GroupBinding.KIND, group, _ -> Optional.empty());
     return message(binding);
   }
 

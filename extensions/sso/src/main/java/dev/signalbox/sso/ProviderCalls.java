@@ -7,6 +7,7 @@ import dev.signalbox.api.v1.SetProviderRequest;
 import dev.signalbox.core.auth.SsoProvider;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.server.platform.tls.Pem;
+import dev.signalbox.server.rpc.Caller;
 import dev.signalbox.server.security.auth.AuthStore;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
@@ -27,13 +28,14 @@ record ProviderCalls(AuthStore store, Providers providers) {
   private static final int ID_CHARS = 8;
   private static final Pattern WORD = Pattern.compile("[!-~]{1,256}");
 
-  ProviderInfo set(SetProviderRequest request) {
+  ProviderInfo set(Caller caller, SetProviderRequest request) {
     var _ = store.authority();
     SsoProvider wanted = parse(request);
     providers.clientFor(providers.effective(wanted)).check();
     return info(
         store
-            .update(
+            .updateKeepingAdmin(
+                caller,
                 SsoProvider.KIND,
                 "",
                 before -> Optional.of(before.map(wanted::replacing).orElse(wanted)))
@@ -44,9 +46,9 @@ record ProviderCalls(AuthStore store, Providers providers) {
     return info(providers.settings());
   }
 
-  ProviderInfo delete() {
+  ProviderInfo delete(Caller caller) {
     ProviderInfo deleted = get();
-    store.update(SsoProvider.KIND, "", _ -> Optional.empty());
+    store.updateKeepingAdmin(caller, SsoProvider.KIND, "", _ -> Optional.empty());
     return deleted;
   }
 

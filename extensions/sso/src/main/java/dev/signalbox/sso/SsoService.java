@@ -31,13 +31,14 @@ public final class SsoService {
 
   public void register(OperationTable table) {
     table.blocking(AuthGrpc.getGetLoginOptionsMethod(), (_, _) -> logins.options());
-    table.blocking(SsoGrpc.getSetProviderMethod(), (_, request) -> settings.set(request));
+    table.blocking(SsoGrpc.getSetProviderMethod(), settings::set);
     table.blocking(SsoGrpc.getGetProviderMethod(), (_, _) -> settings.get());
-    table.blocking(SsoGrpc.getDeleteProviderMethod(), (_, _) -> settings.delete());
-    table.blocking(SsoGrpc.getSetGroupMethod(), (_, request) -> groups.set(request));
+    table.blocking(SsoGrpc.getDeleteProviderMethod(), (caller, _) -> settings.delete(caller));
+    table.blocking(SsoGrpc.getSetGroupMethod(), groups::set);
     table.blocking(SsoGrpc.getListGroupsMethod(), (_, request) -> groups.list(request));
     table.blocking(
-        SsoGrpc.getDeleteGroupMethod(), (_, request) -> groups.delete(request.getGroup()));
+        SsoGrpc.getDeleteGroupMethod(),
+        (caller, request) -> groups.delete(caller, request.getGroup()));
     table.blocking(SsoGrpc.getStartDeviceLoginMethod(), (_, _) -> logins.startDevice());
     table.blocking(
         SsoGrpc.getPollDeviceLoginMethod(), (_, request) -> logins.pollDevice(request.getHandle()));

@@ -22,6 +22,7 @@ import dev.signalbox.api.v1.ProviderSettings;
 import dev.signalbox.api.v1.TokenInfo;
 import dev.signalbox.core.auth.ApiToken;
 import dev.signalbox.core.auth.SessionRules;
+import dev.signalbox.server.rpc.Caller;
 import dev.signalbox.server.rpc.ServiceException;
 import java.net.URI;
 import java.time.Duration;
@@ -176,7 +177,7 @@ final class LoginsTest {
     provider.issue(provider.claims().claim("nonce", parameter(login, "nonce")));
     assertThat(sso.logins.finishBrowser(callback(login).build()).getUrl())
         .isEqualTo(SsoFixture.SERVERS_URL + "/ui/");
-    var _ = sso.settings.delete();
+    var _ = sso.settings.delete(Caller.ANONYMOUS);
     assertThat(sso.logins.options().getSso()).isFalse();
   }
 
@@ -234,7 +235,7 @@ final class LoginsTest {
     TokenInfo session = sso.login();
     sso.bind("staff", "viewer", "*");
     assertThat(sso.roles(session)).isEqualTo("viewer in all namespaces, runner in etl");
-    var _ = sso.groups.delete("etl");
+    var _ = sso.groups.delete(Caller.ANONYMOUS, "etl");
     assertThat(sso.roles(session)).isEqualTo("viewer in all namespaces");
   }
 

@@ -10,16 +10,21 @@ import dev.signalbox.api.v1.ListGroupsResponse;
 import dev.signalbox.api.v1.ProviderInfo;
 import dev.signalbox.api.v1.ProviderSettings;
 import dev.signalbox.api.v1.TokenInfo;
+import dev.signalbox.core.auth.ApiToken;
+import dev.signalbox.core.auth.Grants;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.setting.SettingCodec;
 import dev.signalbox.core.state.Entry;
+import dev.signalbox.server.rpc.Caller;
 import dev.signalbox.server.rpc.ServiceException;
 import dev.signalbox.server.security.auth.Tokens;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -84,10 +89,11 @@ final class ProviderCallsTest {
 
   @Test
   void theSecretIsStoredEncryptedAndStaysWithItsClient() {
-    ProviderInfo info = sso.settings.set(sso.request().setClientSecret("s3cret").build());
+    ProviderInfo info =
+        sso.settings.set(Caller.ANONYMOUS, sso.request().setClientSecret("s3cret").build());
     assertThat(info.toString() + sso.store.replica().state().settings().all())
         .doesNotContain("s3cret");
-    var _ = sso.settings.set(sso.request().setKeepClientSecret(true).build());
+    var _ = sso.settings.set(Caller.ANONYMOUS, sso.request().setKeepClientSecret(true).build());
     assertThat(deviceRequest().authorization()).isEqualTo("Basic c2lnbmFsYm94OnMzY3JldA==");
     provider.respond(
         "/token", 401, Map.of("error", "invalid_client", "error_description", "not s3cret"));
@@ -97,7 +103,7 @@ final class ProviderCallsTest {
 
     var other = sso.request().setKeepClientSecret(true);
     other.getSettingsBuilder().setClientId("other");
-    assertThat(sso.settings.set(other.build()).getHasClientSecret()).isFalse();
+    assertThat(sso.settings.set(Caller.ANONYMOUS, other.build()).getHasClientSecret()).isFalse();
     assertThat(deviceRequest().authorization()).isEmpty();
   }
 
@@ -105,7 +111,7 @@ final class ProviderCallsTest {
   void theSecretGoesIntoTheFormIfTheProviderTakesOnlyThat() {
     provider.metadata.put("token_endpoint_auth_methods_supported", List.of("client_secret_post"));
     provider.respond(FakeProvider.DISCOVERY, 200, provider.metadata);
-    var _ = sso.settings.set(sso.request().setClientSecret("s3cret").build());
+    var _ = sso.settings.set(Caller.ANONYMOUS, sso.request().setClientSecret("s3cret").build());
     assertThat(deviceRequest().form()).containsEntry("client_secret", List.of("s3cret"));
   }
 
@@ -120,7 +126,7 @@ final class ProviderCallsTest {
     assertThat(sso.roles(session)).isEqualTo("no role");
 
     session = sso.login();
-    var _ = sso.settings.delete();
+    var _ = sso.settings.delete(Caller.ANONYMOUS);
     assertThatThrownBy(sso::login).hasMessageContaining("SB-SSO-404");
     sso.set(_ -> {});
     assertThat(new Tokens(sso.store).info(sso.stored(session)).getState()).isEqualTo("revoked");
@@ -128,7 +134,7 @@ final class ProviderCallsTest {
 
   @Test
   void theRecordsSurviveEncoding() {
-    var _ = sso.settings.set(sso.request().setClientSecret("s3cret").build());
+    var _ = sso.settings.set(Caller.ANONYMOUS, sso.request().setClientSecret("s3cret").build());
     ByteWriter out = new ByteWriter(0);
     SettingCodec.write(sso.store.replica().state().settings().all(), out);
     assertThat(Entry.SETTINGS.read(new ByteReader(out.toByteArray())))
@@ -140,7 +146,8 @@ final class ProviderCallsTest {
   void groupsAreValidatedAndListedInPages() {
     assertThatThrownBy(() -> sso.bind("", "viewer", "*")).hasMessageContaining("a group's name");
     assertThatThrownBy(() -> sso.bind("a", "boss", "*")).hasMessageContaining("is not a role");
-    assertThatThrownBy(() -> sso.groups.delete("a")).hasMessageContaining("SB-AUTH-404");
+    assertThatThrownBy(() -> sso.groups.delete(Caller.ANONYMOUS, "a"))
+        .hasMessageContaining("SB-AUTH-404");
     sso.bind("/Data Team/é", "viewer", "*");
     var request = ListGroupsRequest.newBuilder().setPageSize(1);
     ListGroupsResponse first = sso.groups.list(request.build());
@@ -149,5 +156,31 @@ final class ProviderCallsTest {
     assertThat(first.getGroupsList()).map(GroupRoles::getGroup).containsExactly("/Data Team/é");
     assertThat(last.getGroupsList()).map(GroupRoles::getGroup).containsExactly("etl");
     assertThat(last.getNextPageToken()).isEmpty();
+  }
+
+  @Test
+  void theOnlyAdminCannotRemoveTheirGroupOrProvider() throws Exception {
+    sso.bind("etl", "admin", "*");
+    provider.issue(provider.claims());
+    TokenInfo session = sso.login();
+    var admin = new Caller(Caller.Kind.USER, session.getName(), session.getId(), Grants.ALL);
+    var lesser = GroupRoles.newBuilder().setGroup("etl");
+    lesser.addGrantsBuilder().setRole("admin").setNamespace("etl");
+    var other = sso.request();
+    other.getSettingsBuilder().setClientId("other");
+
+    for (ThrowingCallable change :
+        List.<ThrowingCallable>of(
+            () -> sso.groups.set(admin, lesser.build()),
+            () -> sso.groups.delete(admin, "etl"),
+            () -> sso.settings.set(admin, other.build()),
+            () -> sso.settings.delete(admin))) {
+      assertThatThrownBy(change).hasMessageContaining("last administrator");
+    }
+
+    var _ = sso.settings.set(admin, sso.request().setClientSecret("new").build());
+    var holder = new ApiToken.Holder(ApiToken.Use.API, "spare", Grants.ALL, List.of());
+    var _ = new Tokens(sso.store).create(holder, "test", Optional.empty());
+    var _ = sso.settings.delete(admin);
   }
 }

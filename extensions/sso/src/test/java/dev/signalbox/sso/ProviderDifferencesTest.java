@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.nimbusds.jose.jwk.JWKSet;
 import com.nimbusds.jwt.SignedJWT;
 import dev.signalbox.core.auth.SsoProvider;
+import dev.signalbox.server.rpc.Caller;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -92,7 +93,7 @@ final class ProviderDifferencesTest {
 
   @Test
   void oktaGetsTheClientIdOnlyOnceInATokenRequest() throws Exception {
-    var _ = sso.settings.set(sso.request().setClientSecret("s3cret").build());
+    var _ = sso.settings.set(Caller.ANONYMOUS, sso.request().setClientSecret("s3cret").build());
     provider.issue(provider.claims());
     var _ = sso.login();
     FakeProvider.Request request = Objects.requireNonNull(provider.requests.get("/token"));

@@ -10,6 +10,7 @@ import dev.signalbox.core.token.SecretSeal;
 import dev.signalbox.server.platform.config.PublicUrl;
 import dev.signalbox.server.platform.tls.CertificateAuthority;
 import dev.signalbox.server.platform.tls.Pem;
+import dev.signalbox.server.rpc.Caller;
 import dev.signalbox.server.security.auth.AuthStore;
 import dev.signalbox.server.security.auth.Tokens;
 import dev.signalbox.server.service.FakeReplica;
@@ -64,13 +65,13 @@ final class SsoFixture implements AutoCloseable {
   void set(Consumer<ProviderSettings.Builder> change) {
     var request = request();
     change.accept(request.getSettingsBuilder());
-    var _ = settings.set(request.build());
+    var _ = settings.set(Caller.ANONYMOUS, request.build());
   }
 
   void bind(String group, String role, String namespace) {
     var request = GroupRoles.newBuilder().setGroup(group);
     request.addGrantsBuilder().setRole(role).setNamespace(namespace);
-    var _ = groups.set(request.build());
+    var _ = groups.set(Caller.ANONYMOUS, request.build());
   }
 
   /** Runs the device flow. */

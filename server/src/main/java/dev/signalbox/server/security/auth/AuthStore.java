@@ -5,11 +5,17 @@ import dev.signalbox.core.auth.AuthRecord;
 import dev.signalbox.core.auth.AuthState;
 import dev.signalbox.core.auth.Authority;
 import dev.signalbox.core.auth.GroupBinding;
+import dev.signalbox.core.auth.Lockout;
 import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.setting.ChangeSettings;
 import dev.signalbox.core.setting.Setting;
+import dev.signalbox.core.setting.Settings;
 import dev.signalbox.server.raft.replica.Proposals;
 import dev.signalbox.server.raft.replica.ReplicatedState;
 import dev.signalbox.server.rpc.AuthErrors;
+import dev.signalbox.server.rpc.Caller;
 import dev.signalbox.server.rpc.ServiceException;
 import dev.signalbox.server.service.common.ListQueries;
 import dev.signalbox.server.service.common.Page;
@@ -31,6 +37,31 @@ public record AuthStore(ReplicatedState replica, Proposals proposals) {
   public <T extends AuthRecord> Optional<T> update(
       Setting.Kind<T> kind, String key, UnaryOperator<Optional<T>> change) {
     return new SettingStore(replica, proposals).update(kind, key, change);
+  }
+
+  /**
+   * Like {@link #update}, but rejects a change that leaves no administrator. The owner of a data
+   * directory is exempt: it stays an administrator, and may have to revoke every token.
+   */
+  public <T extends AuthRecord> Optional<T> updateKeepingAdmin(
+      Caller caller, Setting.Kind<T> kind, String key, UnaryOperator<Optional<T>> change) {
+    return caller.isRevocable()
+        ? new SettingStore(replica, proposals).update(kind, key, change, this::keepingAdmin)
+        : update(kind, key, change);
+  }
+
+  private Command keepingAdmin(ChangeSettings change) {
+    Settings settings = replica.state().settings();
+    AuthState now = new AuthState(settings);
+    AuthState after = now.changed(change.before(), change.after());
+    if (Lockout.follows(now, after, System.currentTimeMillis())) {
+      throw AuthErrors.conflict(
+          "this would lock out the last administrator; first run: signalbox auth token create --name NAME --role 'admin:*'");
+    }
+    // Otherwise two administrators could remove each other at the same time.
+    return replica.levels().active().has(Feature.SETTINGS_VERSIONS)
+        ? new Command.IfSettings(settings.version(), change)
+        : change;
   }
 
   /** Lists one kind of record in the order of their keys, each converted to its message. */

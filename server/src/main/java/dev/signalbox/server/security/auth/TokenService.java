@@ -151,21 +151,19 @@ public record TokenService(Tokens tokens) {
         .build();
   }
 
-  private TokenInfo revoke(Caller caller, RevokeTokenRequest request) {
+  TokenInfo revoke(Caller caller, RevokeTokenRequest request) {
     // Accept a whole token as well as an id, so that a leaked token can be pasted in.
     String id = Credential.parse(request.getId()).map(Credential::id).orElse(request.getId());
     if (Credential.looksLike(id)) {
       throw AuthErrors.invalid("this is neither a token's id nor a complete token");
     }
-    if (tokens
+    return tokens
         .store()
         .now()
         .get(ApiToken.KIND, id)
         .filter(token -> mayRevoke(caller, token))
-        .isEmpty()) {
-      throw Tokens.notFound(id);
-    }
-    return tokens.info(tokens.revoke(id));
+        .map(token -> tokens.info(tokens.revoke(caller, token)))
+        .orElseThrow(() -> Tokens.notFound(id));
   }
 
   /** A namespace's admin manages the API tokens that have roles only in their namespaces. */

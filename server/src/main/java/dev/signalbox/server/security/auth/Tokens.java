@@ -6,9 +6,11 @@ import dev.signalbox.core.auth.ApiToken;
 import dev.signalbox.core.auth.Authority;
 import dev.signalbox.core.auth.Credential;
 import dev.signalbox.core.auth.IssuedBy;
+import dev.signalbox.core.auth.Role;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.server.platform.tls.Pem;
 import dev.signalbox.server.rpc.AuthErrors;
+import dev.signalbox.server.rpc.Caller;
 import dev.signalbox.server.rpc.ServiceException;
 import dev.signalbox.server.service.common.RunMessages;
 import dev.signalbox.wire.ClusterTrust;
@@ -62,17 +64,24 @@ public record Tokens(AuthStore store) {
 
   /** Idempotent. Blocks until the revocation is durable. */
   public ApiToken revoke(String id) {
-    return store
-        .update(
-            ApiToken.KIND,
-            id,
-            found ->
-                found.map(
-                    token ->
-                        token.revokedMs() > 0
-                            ? token
-                            : token.revokedAt(System.currentTimeMillis())))
-        .orElseThrow(() -> notFound(id));
+    return store.update(ApiToken.KIND, id, Tokens::revoked).orElseThrow(() -> notFound(id));
+  }
+
+  /** Keeps the last administrator's API token. A session can end, as its user can log in again. */
+  ApiToken revoke(Caller caller, ApiToken token) {
+    boolean isAdmin =
+        token.holder().use() == ApiToken.Use.API
+            && token.holder().grants().allowsEverywhere(Role.ADMIN);
+    return isAdmin
+        ? store
+            .updateKeepingAdmin(caller, ApiToken.KIND, token.id(), Tokens::revoked)
+            .orElseThrow(() -> notFound(token.id()))
+        : revoke(token.id());
+  }
+
+  private static Optional<ApiToken> revoked(Optional<ApiToken> found) {
+    return found.map(
+        token -> token.revokedMs() > 0 ? token : token.revokedAt(System.currentTimeMillis()));
   }
 
   static ServiceException notFound(String id) {

@@ -1,5 +1,6 @@
 package dev.signalbox.server.service.common;
 
+import dev.signalbox.core.machine.Command;
 import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.setting.ChangeSettings;
 import dev.signalbox.core.setting.Setting;
@@ -8,6 +9,7 @@ import dev.signalbox.server.raft.replica.ReplicatedState;
 import dev.signalbox.server.rpc.ApiErrors;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /** Changes the cluster's settings by compare-and-set. */
@@ -21,6 +23,15 @@ public record SettingStore(ReplicatedState replica, Proposals proposals) {
    */
   public <T extends Setting> Optional<T> update(
       Setting.Kind<T> kind, String key, UnaryOperator<Optional<T>> change) {
+    return update(kind, key, change, command -> command);
+  }
+
+  /** {@code guard} sees each try before it is proposed. It may throw, or add a condition. */
+  public <T extends Setting> Optional<T> update(
+      Setting.Kind<T> kind,
+      String key,
+      UnaryOperator<Optional<T>> change,
+      Function<ChangeSettings, Command> guard) {
     for (int tries = 1; ; tries++) {
       boolean fresh = replica.barrier().await();
       Optional<T> before = replica.state().settings().get(kind, key);
@@ -30,7 +41,7 @@ public record SettingStore(ReplicatedState replica, Proposals proposals) {
       }
       Decision decision =
           proposals
-              .propose(new ChangeSettings(list(before), list(after)))
+              .propose(guard.apply(new ChangeSettings(list(before), list(after))))
               .toCompletableFuture()
               .join();
       if (!(decision instanceof Decision.Rejected rejected)) {
