@@ -96,9 +96,14 @@ def test_a_task_and_its_runner_add_warnings_to_the_run(server, tmp_path):
         run = client.submit_job(job)
         run.wait()
         info = run.info()
+        assert [each.id for each in client.list_runs("warns", warning="few-rows")] == [info.id]
+        assert client.list_runs("warns", warning="load.footer") == []
 
     assert set(info.warning_codes) == {"few-rows", "python.lost-value"}
     assert "task own: only\n3 rows" in info.warnings
+    details = {each.code: each for each in info.warning_details}
+    assert details["few-rows"] == signalbox.models.RunWarning("few-rows", "own", "only\n3 rows", "")
+    assert details["python.lost-value"].remedy
 
 
 def test_the_module_does_not_import_grpc():

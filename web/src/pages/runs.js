@@ -20,6 +20,10 @@ import { useScan } from '../run/scan.js';
 
 const STATES = /** @type {const} */ (['queued', 'running', 'succeeded', 'failed', 'cancelled']);
 const CAUSES = [['', 'Any cause'], 'manual', 'schedule', 'dataset', 'backfill', 'retry'];
+const WARNINGS = [
+  ['', 'With or without warnings'],
+  ['*', 'With a warning'],
+];
 const ENDS = [
   ['', 'Any time'],
   ...Object.entries(PERIODS).map(([name, { label }]) => [name, `Ended in the last ${label}`]),
@@ -37,7 +41,17 @@ const LINKED = {
   endedBefore: 'Ended before',
 };
 
-const PARAMETERS = ['state', 'cause', 'search', 'error', 'namespace', 'ended', 'page', ...Object.keys(LINKED)];
+const PARAMETERS = [
+  'state',
+  'cause',
+  'search',
+  'error',
+  'warning',
+  'namespace',
+  'ended',
+  'page',
+  ...Object.keys(LINKED),
+];
 
 /**
  * What is wrong with the URL's filters, apart from what the server checks. Ignoring a filter would list too many runs.
@@ -67,6 +81,7 @@ function filterOf(query, nowMs) {
   return {
     states: text('error') && !states.length ? ['FAILED'] : states,
     error: text('error'),
+    warning: text('warning'),
     causes: query.getAll('cause'),
     search: text('search'),
     name: canonicalName(text('name')),
@@ -88,6 +103,7 @@ function Filters() {
     <${Filter} name="search" label="Search by name" /><${Filter} name="error" label="Search by error" />
     ${!query.get('name') && html`<${NamespaceFilter} />`}
     <${Filter} name="cause" label="Cause" options=${CAUSES} />
+    <${Filter} name="warning" label="Warnings" options=${WARNINGS} />
     ${!query.get('endedAfter') && html`<${Filter} name="ended" label="End time" options=${ENDS} />`}
     ${linked.map(([name, label]) => {
       const value = query.get(name) ?? '';
@@ -196,16 +212,17 @@ function MatchingRuns({ query }) {
   const filter = filterOf(query, useNow());
   const { states = [] } = filter;
   const request = { ...filter, pageToken: query.get('page') ?? '' };
+  const scans = filter.error || filter.warning;
   const indexed = useQuery(
-    filter.error ? null : api.listRuns(request),
+    scans ? null : api.listRuns(request),
     (change) => onRuns()(change) || change.topics?.includes('notes'),
   );
-  const scanned = useScan(filter.error ? request : null);
-  const list = filter.error ? scanned : indexed;
-  // Errors, and whether a failure is unresolved, are not in the index that counts come from.
+  const scanned = useScan(scans ? request : null);
+  const list = scans ? scanned : indexed;
+  // Errors, warnings, and whether a failure is unresolved, are not in the index that counts come from.
   const { unresolved, ...countable } = filter;
-  const counted = useQuery(unresolved || filter.error ? null : api.countRuns({ ...countable, states: [] }), onRuns());
-  const counts = unresolved ? undefined : counted.data;
+  const counted = useQuery(unresolved || scans ? null : api.countRuns({ ...countable, states: [] }), onRuns());
+  const counts = unresolved || scans ? undefined : counted.data;
   const total = sum(counts, states);
   if (list.error?.status === 400) return html`<${BadFilter} message=${list.error.message} />`;
   const empty = query.size
@@ -221,8 +238,7 @@ function MatchingRuns({ query }) {
         filter=${filter} total=${counted.outdated ? 0 : total} />`;
       const summary = counts && runs.length > 0 && `${counts.incomplete ? 'At least ' : ''}${plural(total, 'run')}`;
       const progress =
-        (filter.error || unresolved) &&
-        html`<span role="status">${progressOf(runs, nextPageToken, scanned.scanning)}</span>`;
+        (scans || unresolved) && html`<span role="status">${progressOf(runs, nextPageToken, scanned.scanning)}</span>`;
       return html`${runs.length ? rows : !nextPageToken && empty}
         ${retentionWarning && html`<${Notice}>Warning: ${retentionWarning}<//>`}
         <${Pager} next=${!scanned.scanning && nextPageToken}>${summary || progress}<//>`;

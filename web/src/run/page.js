@@ -117,9 +117,25 @@ function RetryNotices({ run }) {
   const release = (/** @type {string} */ task) =>
     html`<${Notice}>The teardown <a href=${runHref(run.id, { task })}>${task}</a> has not released this run's resources. Retry only that task.<//>`;
   return html`${run.partial && html`<${Notice}>${partial}<//>`}
-    ${run.unreleased?.map(release)}${run.warnings?.map((text) => html`<${Notice}>Warning: ${text}<//>`)}
+    ${run.unreleased?.map(release)}${run.warningDetails?.map((each) => drawWarning(run.id, each))}
     ${run.repairedBy ? html`<${Notice} tone="ok">${repair}<//>` : run.newerVersion && html`<${Notice} tone="busy">${newer}<//>`}
     ${retries.length > 0 && html`<${Notice} tone="busy">This run was retried as ${retries}.<//>`}`;
+}
+
+/**
+ * @param {string | undefined} id the run's
+ * @param {Api.RunWarning} warning
+ */
+function drawWarning(id, { code, task, message, remedy = '', more }) {
+  // The remedy is Markdown with code spans, and with links that only work in the manual.
+  const advice = remedy
+    .replace(/\[(.*?)]\(.*?\)/g, '$1')
+    .split('`')
+    .map((text, at) => (at % 2 ? html`<code>${text}</code>` : text));
+  const where = task && html`task <a href=${runHref(id, { task })}>${task}</a>: `;
+  const others = html`<a href=${href('runs', { warning: code })} title="List the runs with this warning">${code}</a>`;
+  return html`<${Notice}>Warning: ${where}${message}${more ? ` (and ${more} more)` : ''} [${others}]
+    ${remedy && html`<div>What to do: ${advice}.</div>`}<//>`;
 }
 
 /** @param {{ id: string }} props */

@@ -61,6 +61,18 @@ class TaskInfo:
 
 
 @dataclass(frozen=True)
+class RunWarning:
+    code: str
+    task: str
+    """Empty if it concerns the whole run."""
+    message: str
+    remedy: str
+    """What to do, in Markdown. Empty if the task has chosen the code."""
+    more: int = 0
+    """The number of further warnings with this code that are not listed."""
+
+
+@dataclass(frozen=True)
 class RunInfo:
     id: str
     name: str
@@ -93,6 +105,8 @@ class RunInfo:
     """The teardown tasks that have not released the run's resources."""
     warning_codes: tuple[str, ...] = ()
     """The distinct codes of its warnings."""
+    warning_details: tuple[RunWarning, ...] = ()
+    """Empty in `list_runs`."""
 
     @property
     def done(self) -> bool:

@@ -185,13 +185,20 @@ class Client(_operations.ClientBase):
         return _steps.run(steps)
 
     def list_runs(
-        self, job: str | None = None, *, unresolved: bool = False, error: str = "", limit: int = 50
+        self,
+        job: str | None = None,
+        *,
+        unresolved: bool = False,
+        error: str = "",
+        warning: str = "",
+        limit: int = 50,
     ) -> list[RunInfo]:
         """Returns runs without their tasks, newest first.
 
         `error` selects the failed runs with this text in an error message, ignoring case.
+        `warning` selects the runs with a warning that has this code, or with any for "*".
         """
-        filters = {"unresolved": unresolved, "error": error}
+        filters = {"unresolved": unresolved, "error": error, "warning": warning}
         return _steps.run(
             _repair.list_runs(self._link, self.namespace, job, filters, limit)
         )

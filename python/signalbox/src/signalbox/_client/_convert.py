@@ -41,6 +41,10 @@ def run_info(run: Any) -> models.RunInfo:
         params=dict(run.params),
         warnings=tuple(run.warnings),
         warning_codes=tuple(run.warning_codes),
+        warning_details=tuple(
+            models.RunWarning(**_copy(each, "code task message remedy more"))
+            for each in run.warning_details
+        ),
         unreleased=tuple(run.unreleased),
         tasks=tuple(map(_task_info, run.tasks)),
         create_time=_time(run, "create_time"),

@@ -109,7 +109,7 @@ def list_runs(
     link: Link, namespace: str, job: str | None, filters: Mapping[str, object], limit: int
 ) -> Steps[list[RunInfo]]:
     if used := [name for name, value in filters.items() if value]:
-        yield from _operations.require_level(link, 4, " and ".join(used))
+        yield from _operations.require_level(link, 7 if "warning" in used else 4, " and ".join(used))
     scope = {"name": _requests.full_name(namespace, job)} if job else {"namespace": namespace}
     found: list[RunInfo] = []
     token = ""

@@ -14,6 +14,7 @@ import dev.signalbox.core.text.Nearest;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.core.text.Times;
 import dev.signalbox.core.validation.Variables;
+import dev.signalbox.core.warning.Warning;
 import dev.signalbox.jobfile.testing.JobTest;
 import dev.signalbox.jobfile.testing.JobTest.Expected;
 import dev.signalbox.jobfile.testing.ServerPlan;
@@ -45,6 +46,10 @@ public final class JobTesting {
   private final TestDatasets datasets;
   private final Map<String, String> environment;
   private final List<String> differences = new ArrayList<>();
+  private List<Warning> warnings = List.of();
+
+  /** A message for each unmet expectation, and the warnings of the test's runs. */
+  public record Result(List<String> differences, List<Warning> warnings) {}
 
   private JobTesting(
       List<JobDefinition> jobs, JobTest test, Coverage coverage, Map<String, String> environment) {
@@ -63,8 +68,7 @@ public final class JobTesting {
     datasets = new TestDatasets(this.jobs, this.test);
   }
 
-  /** Runs the test, and returns a message for each unmet expectation. */
-  public static List<String> differences(
+  public static Result resultOf(
       List<JobDefinition> jobs,
       JobTest test,
       Coverage coverage,
@@ -81,7 +85,16 @@ public final class JobTesting {
     } catch (IllegalArgumentException e) {
       testing.rejected(e);
     }
-    return testing.differences;
+    return new Result(testing.differences, testing.warnings);
+  }
+
+  private void checkWarnings(List<Warning> raised) {
+    warnings = raised;
+    List<String> expected = test.expected().warnings();
+    if (expected != null) {
+      Set<String> codes = new TreeSet<>(raised.stream().map(Warning::code).toList());
+      compare("warnings", new TreeSet<>(expected).toString(), codes.toString());
+    }
   }
 
   private void compare(String what, String expected, String was) {
@@ -360,6 +373,7 @@ public final class JobTesting {
     expected
         .values()
         .forEach((task, values) -> values(task, values, run.values().getOrDefault(task, Map.of())));
+    checkWarnings(run.warnings());
     if (!expected.assets().isEmpty()) {
       assets(run.assets().get());
     }
@@ -435,6 +449,7 @@ public final class JobTesting {
     Expected expected = test.expected();
     expected.alerts().forEach((channel, events) -> alerts(cluster, channel, events));
     runs(cluster);
+    checkWarnings(cluster.warnings());
     expected
         .times()
         .forEach(

@@ -5,7 +5,9 @@ import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskGroups;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.run.TaskFiles;
+import dev.signalbox.core.warning.Warning;
 import dev.signalbox.jobfile.template.RunAssets;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,6 +26,7 @@ public record ObservedRun(
     Map<String, String> tasks,
     List<String> order,
     Map<String, Map<String, String>> values,
+    List<Warning> warnings,
     Supplier<TaskFiles> assets) {
   static ObservedRun of(Run run, List<String> order) {
     Map<String, String> tasks = new LinkedHashMap<>();
@@ -36,7 +39,13 @@ public record ObservedRun(
         values.put(name, run.outputs(task).texts());
       }
     }
-    return new ObservedRun(run.state().name(), tasks, order, values, () -> RunAssets.of(run))
+    return new ObservedRun(
+            run.state().name(),
+            tasks,
+            order,
+            values,
+            RunMetadata.warnings(run),
+            () -> RunAssets.of(run))
         .withLoops(run.spec());
   }
 
@@ -56,6 +65,6 @@ public record ObservedRun(
                       tasks.getOrDefault(item.name(), ""),
                       (a, b) -> worstLast.indexOf(a) > worstLast.indexOf(b) ? a : b));
     }
-    return new ObservedRun(state, states, order, values, assets);
+    return new ObservedRun(state, states, order, values, warnings, assets);
   }
 }

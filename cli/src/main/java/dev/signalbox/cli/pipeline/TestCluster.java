@@ -47,6 +47,7 @@ import dev.signalbox.core.submission.RunCommand;
 import dev.signalbox.core.submission.TaskEvent;
 import dev.signalbox.core.taskstate.SetTaskState;
 import dev.signalbox.core.validation.Engines;
+import dev.signalbox.core.warning.Warning;
 import dev.signalbox.jobfile.schedule.ScheduleTimes;
 import dev.signalbox.jobfile.testing.JobTest;
 import dev.signalbox.jobfile.testing.JobTest.End;
@@ -86,6 +87,7 @@ final class TestCluster {
 
   private final State state = new State();
   private final Stubs stubs;
+  private List<Warning> warnings = List.of();
   private final List<JobTest.Case> unusedCases;
   private final PriorityQueue<Ending> endings = new PriorityQueue<>();
 
@@ -353,6 +355,11 @@ final class TestCluster {
             plan.job(), plan.knownMs(), sinceStart(found.ticks()), found.untilMs()));
   }
 
+  /** The warnings of all runs that have ended. */
+  List<Warning> warnings() {
+    return warnings;
+  }
+
   // ---- applying commands ----
 
   private Decision apply(Command command) {
@@ -362,7 +369,9 @@ final class TestCluster {
       accepted.effects().forEach(this::carryOut);
       for (Run run : accepted.ended()) {
         lastEnded = isTested(run.id()) ? run : lastEnded;
-        coverage.add(run.spec().name(), ObservedRun.of(run, List.of()));
+        ObservedRun observed = ObservedRun.of(run, List.of());
+        coverage.add(run.spec().name(), observed);
+        observed.warnings().forEach(warning -> warnings = warning.addTo(warnings));
       }
     }
     return decision;

@@ -63,6 +63,31 @@ class TestStubsTest {
   }
 
   @Test
+  void stubsRaiseWarningsThatTestsShowAndExpect() throws IOException {
+    String job = "tasks: {load: {script: x}}";
+    passes(
+        job,
+        """
+        expect: {warnings: []}
+        given: {load: {signalbox_warning: 'few-rows: only 3'}}, expect: {warnings: [few-rows]}
+        given: {load: {signalbox_warning: [odd, 'load.footer: x']}}, expect: {warnings: [load.footer, custom]}
+        given: {load: {signalbox_warning: odd}}, expect: {state: succeeded}
+        """);
+    assertThat(test(job, "given: {load: {signalbox_warning: 'few: 3'}}, expect: {warnings: []}"))
+        .contains("warnings: expected [], was [few]", "warning: task load: 3 [few]", "1 failed");
+    assertThat(new Sessions(directory).run("test", ".", "--json").out())
+        .contains("\"warnings\":[{\"code\":\"few\",\"task\":\"load\",\"message\":\"3\"}]");
+    assertThat(test(job, "expect: {warnings: [few]}")).contains("expected [few], was []");
+
+    Files.writeString(directory.resolve("j.yaml"), "schedule: '@daily'\n" + job);
+    Files.writeString(
+        directory.resolve("j.test.yaml"),
+        "tests: {days: {from: 2026-01-01, to: 2026-01-03, expect: {warnings: []},"
+            + " given: {load: {signalbox_warning: odd}}}}");
+    assertThat(new Sessions(directory).run("test", ".").out()).contains("was [custom]");
+  }
+
+  @Test
   void approvalsAreAnsweredByTheirStubs() throws IOException {
     passes(
         APPROVAL,

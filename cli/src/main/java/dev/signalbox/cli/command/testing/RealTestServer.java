@@ -50,6 +50,7 @@ import dev.signalbox.core.run.TaskFiles;
 import dev.signalbox.core.run.TaskState;
 import dev.signalbox.core.schedule.DataWindow;
 import dev.signalbox.core.text.Spans;
+import dev.signalbox.core.warning.Warning;
 import dev.signalbox.jobfile.testing.JobTest.End;
 import dev.signalbox.jobfile.testing.ServerPlan;
 import dev.signalbox.wire.Interrupts;
@@ -366,7 +367,14 @@ final class RealTestServer implements JobTestServer {
     }
     List<String> order =
         starts.stream().sorted(Map.Entry.comparingByKey()).map(Map.Entry::getValue).toList();
-    return new ObservedRun(run.getState(), states, order, values, () -> assets(run.getId()));
+    List<Warning> warnings =
+        run.getWarningDetailsList().stream()
+            .map(
+                each ->
+                    new Warning(each.getCode(), each.getTask(), each.getMessage(), each.getMore()))
+            .toList();
+    return new ObservedRun(
+        run.getState(), states, order, values, warnings, () -> assets(run.getId()));
   }
 
   private TaskFiles assets(String run) {

@@ -12,6 +12,7 @@ import dev.signalbox.cli.terminal.Style;
 import dev.signalbox.cli.text.Cells;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.registry.JobDefinition;
+import dev.signalbox.core.warning.Warning;
 import dev.signalbox.jobfile.JobFile;
 import dev.signalbox.jobfile.testing.JobTest;
 import dev.signalbox.jobfile.testing.TestFile;
@@ -161,15 +162,16 @@ public final class TestCommand implements Callable<Integer> {
 
   private void run(String path, Path directory, List<JobDefinition> jobs, JobTest test) {
     long startNs = System.nanoTime();
-    List<String> differences =
-        JobTesting.differences(
+    JobTesting.Result found =
+        JobTesting.resultOf(
             jobs,
             test,
             coverage,
             context.environment(),
             plan -> new RealTestServer(cli, context, directory, plan, test.setup().timeoutMs()));
     double seconds = (System.nanoTime() - startNs) / 1e9;
-    TestResult result = new TestResult(path, test.name(), differences, seconds);
+    TestResult result =
+        new TestResult(path, test.name(), found.differences(), found.warnings(), seconds);
     results.add(result);
     print(json ? result.json() + "\n" : text(result));
   }
@@ -182,6 +184,10 @@ public final class TestCommand implements Callable<Integer> {
     result
         .differences()
         .forEach(line -> text.append("\n            ").append(Cells.printable(line)));
+    for (Warning warning : result.warnings()) {
+      String line = "warning: %s [%s]".formatted(warning.describe(), warning.code());
+      text.append("\n            ").append(style.yellow(Cells.printable(line)));
+    }
     return text.append('\n').toString();
   }
 

@@ -2,6 +2,7 @@ package dev.signalbox.cli.command.testing;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.signalbox.core.warning.Warning;
 import java.io.StringWriter;
 import java.math.BigDecimal;
 import java.util.List;
@@ -11,7 +12,8 @@ import javax.xml.stream.XMLStreamException;
 import javax.xml.stream.XMLStreamWriter;
 
 /** The result of a job test. {@code differences} are its unmet expectations. */
-record TestResult(String file, String test, List<String> differences, double seconds) {
+record TestResult(
+    String file, String test, List<String> differences, List<Warning> warnings, double seconds) {
   boolean passed() {
     return differences.isEmpty();
   }
@@ -20,6 +22,13 @@ record TestResult(String file, String test, List<String> differences, double sec
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     json.put("file", file).put("test", test).put("passed", passed());
     differences.forEach(json.putArray("differences")::add);
+    for (Warning each : warnings) {
+      json.withArrayProperty("warnings")
+          .addObject()
+          .put("code", each.code())
+          .put("task", each.task())
+          .put("message", each.text());
+    }
     return json.put("seconds", new BigDecimal(time(seconds))).toString();
   }
 

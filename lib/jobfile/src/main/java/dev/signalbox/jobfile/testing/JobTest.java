@@ -2,6 +2,8 @@ package dev.signalbox.jobfile.testing;
 
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.schedule.DataWindow;
+import dev.signalbox.core.text.JsonArray;
+import dev.signalbox.core.warning.Warning;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -87,6 +89,16 @@ public record JobTest(
     public Map<String, String> values() {
       return outcome.values().texts();
     }
+
+    /** Raises the warning in the outputs as a worker does, or each one of a list. */
+    End withWarnings() {
+      String given = values().getOrDefault(Warning.OUTPUT, "");
+      Outcome warned = outcome;
+      for (String text : JsonArray.items(given).orElse(List.of(given))) {
+        warned = text.isEmpty() ? warned : warned.withWarning(Warning.ofOutput(text));
+      }
+      return new End(warned, afterMs);
+    }
   }
 
   /**
@@ -105,6 +117,7 @@ public record JobTest(
    * @param windows the windows and keys of each job's runs, in order
    * @param datasets the number of updates that tasks make to each dataset
    * @param parts the states at the end of the test, by dataset
+   * @param warnings the codes of all warnings; null if they are not checked
    */
   public record Expected(
       String state,
@@ -119,11 +132,12 @@ public record JobTest(
       Map<String, Map<String, String>> taskState,
       Map<String, List<String>> windows,
       Map<String, String> datasets,
-      Map<String, List<Part>> parts) {
+      Map<String, List<Part>> parts,
+      @Nullable List<String> warnings) {
     static final Expected NOTHING =
         new Expected(
             "", Map.of(), List.of(), Map.of(), Map.of(), Map.of(), Map.of(), Map.of(), List.of(),
-            Map.of(), Map.of(), Map.of(), Map.of());
+            Map.of(), Map.of(), Map.of(), Map.of(), null);
   }
 
   /** A query with its expected rows, as CSV. */

@@ -179,7 +179,7 @@ public record Stubs(Map<String, List<End>> given, List<Case> cases) {
                 names.map(name -> given.getOrDefault(name, List.of())))
             .filter(ends -> !ends.isEmpty())
             .findFirst()
-            .map(ends -> ends.get(Math.min(attempt, ends.size()) - 1))
+            .map(ends -> ends.get(Math.min(attempt, ends.size()) - 1).withWarnings())
             .orElseGet(() -> byDefault(run, task, nowMs));
     if (spec.action() instanceof Action.Checks checks && end.outcome().equals(Outcome.exited(0))) {
       return new End(end.outcome().with(Inspection.passingOutputs(checks)), end.afterMs());

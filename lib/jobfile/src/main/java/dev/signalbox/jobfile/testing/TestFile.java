@@ -67,7 +67,8 @@ public final class TestFile {
           "task-state",
           "windows",
           "parts",
-          "datasets");
+          "datasets",
+          "warnings");
   private static final List<String> KINDS =
       List.of("manual", "scheduled", "event", "webhook", "backfill", "dataset");
   private static final String REAL = "\"real: true\"";
@@ -365,7 +366,10 @@ public final class TestFile {
         mapAt(fields, "task-state", this::valuesByName),
         mapAt(fields, "windows", (job, windows) -> texts(windows)),
         mapAt(fields, "datasets", this::text),
-        mapAt(fields, "parts", this::parts));
+        mapAt(fields, "parts", this::parts),
+        fields
+            .texts("warnings", ITEMS_MAX, Bounds.NAME_CHARS_MAX, "; write [CODE], or [] for none")
+            .orElse(null));
   }
 
   private List<JobTest.Part> parts(String dataset, YamlNode node) {

@@ -33,6 +33,7 @@ import dev.signalbox.server.service.common.ChildMessages;
 import dev.signalbox.server.service.common.ListQueries;
 import dev.signalbox.server.service.common.RunFinder;
 import dev.signalbox.server.service.common.RunMessages;
+import dev.signalbox.server.service.common.RunWarnings;
 import dev.signalbox.server.service.job.TaskGraphs;
 import dev.signalbox.server.store.output.OutputSource;
 import java.util.List;
@@ -66,8 +67,9 @@ public record RunDetailService(RunFinder runs, RunService service, OutputSource 
     Run run = runs.found(caller, Role.VIEWER, request.getRun());
     RunSummary.Builder summary = RunSummary.newBuilder().setHasAssets(Assets.areIn(run.spec()));
     var head =
-        service.withOutlook(RunMessages.brief(run), run).toBuilder()
-            .addAllWarnings(RunMetadata.of(run).carryover().warnings());
+        RunWarnings.addTo(
+            service.withOutlook(RunMessages.brief(run), run).toBuilder(),
+            RunMetadata.warnings(run));
     run.submission().params().keySet().stream()
         .filter(ValueNames::isOutput)
         .forEach(head::removeParams);

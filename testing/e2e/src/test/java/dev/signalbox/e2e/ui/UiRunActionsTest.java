@@ -183,6 +183,25 @@ class UiRunActionsTest {
   }
 
   @Test
+  void aWarningShowsItsRemedyAndLeadsToTheRunsWithItsCode() throws Exception {
+    failure("plain");
+    String job =
+        "tasks: {load: {script: 'echo \"signalbox_warning=load.footer: %s\" >$SIGNALBOX_VALUES'}}";
+    String run = ui.awaitEnd(ui.submit("warned", job.formatted(MARKUP)));
+    Page page = ui.open("runs/" + run);
+    expect(page.locator(".notice")).containsText("task load: " + MARKUP + " [load.footer]");
+    expect(page.locator(".notice")).containsText("What to do: set footer.");
+    ui.assertSound(page);
+    link(page, "load.footer").click();
+    expect(page.getByText("1 run on this page. No older run matches.")).isVisible();
+    expect(page.locator("tbody .id")).hasText(run);
+    expect(page.getByLabel("Warnings")).hasValue("load.footer");
+    page.getByLabel("Warnings").selectOption("*");
+    expect(page.locator("tbody .id")).hasText(run);
+    ui.assertSound(page);
+  }
+
+  @Test
   void runsAreFoundByTheirError() throws Exception {
     String run = failure("searched");
     failure("ignored");
