@@ -284,3 +284,23 @@ def test_a_run_warns_when_a_variable_has_changed_the_schedule(deploy, admin, clu
     assert "has changed" not in output()
     cli("variable", "set", "start_hour", "4", env=cluster.env)
     assert "The schedule of hourly has changed, but its job still has 0 3 * * *" in output()
+    assert admin.list_runs("hourly")[0].warning_codes == ("airflow.changed-schedule",)
+
+
+def test_only_a_change_that_later_runs_miss_is_a_warning(deploy, admin):
+    deploy(
+        """
+        @task
+        def write(name):
+            with open(name, "a") as file:
+                file.write("\\n")
+
+        for dag_id, name in (("scratch", __file__ + ".tmp"), ("own", __file__)):
+            with DAG(dag_id, schedule=None, start_date=START):
+                write(name)
+        """
+    )
+    for job, codes in (("scratch", ()), ("own", ("airflow.lost-change",))):
+        run = admin.run_job(job)
+        run.wait()
+        assert run.info().warning_codes == codes

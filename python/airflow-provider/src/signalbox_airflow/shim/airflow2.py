@@ -95,7 +95,7 @@ class Airflow2:
         self._set_running()
         self._database.run_id = run.run_id if _lookup.is_available() or states.passed() else ""
         self._database.dag_id = task.dag_id if history.has_runs() else ""
-        self._database.on_history = history.warn_of_limit
+        self._database.on_history = lambda: history.check_query(run)
         if not self._is_patched:
             self._patch()
         return instance
@@ -212,7 +212,7 @@ class Airflow2:
             if not history.has_runs():
                 made.update({name: _EarlierRun() for name in _EARLIER_RUNS if name in made})
             elif not any(each.state == "success" for each in history.other_runs(self._run)):
-                history.warn_of_limit()
+                history.check_query(self._run)
             return made
 
         def remember(request: Any, **arguments: Any) -> None:

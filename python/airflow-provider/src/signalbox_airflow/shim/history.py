@@ -12,9 +12,11 @@ from typing import Any, NamedTuple
 
 from signalbox_airflow._imported import Unsupported
 from signalbox_airflow.shim import dag_run
+from signalbox_airflow.shim.hazards import warn
 from signalbox_airflow.shim.xcom import set_output
 
 _RUNS_MAX = 50
+_LIMIT = f"The task sees only the last {_RUNS_MAX} runs, and Airflow's only after a switch-over."
 XCOM_RUNS_MAX = 5
 # Half of the 16 KiB limit on all outputs of a task.
 _XCOM_BYTES_MAX = 8 * 1024
@@ -56,11 +58,18 @@ def other_runs(current: dag_run.Run) -> list[EarlierRun]:
     return sorted(found, key=lambda each: each.run.logical_date or each.run.run_after)
 
 
+def check_query(current: dag_run.Run) -> None:
+    """Warns if a task asks for earlier runs and none is recorded, as Airflow may have had some."""
+    dates = (each.run.logical_date or each.run.run_after for each in other_runs(current))
+    if any(each < (current.logical_date or current.run_after) for each in dates):
+        _log_limit()
+    else:
+        warn("airflow.missing-history", f"No earlier run is recorded. {_LIMIT}")
+
+
 @functools.cache
-def warn_of_limit() -> None:
-    print(
-        f"WARNING The task sees only the last {_RUNS_MAX} runs, and Airflow's only after a switch-over."
-    )
+def _log_limit() -> None:
+    print("INFO " + _LIMIT)
 
 
 def has_xcom() -> bool:
@@ -78,7 +87,11 @@ def check_xcom_query(run: dag_run.Run, key: str | None) -> None:
     if not any(key is None or key in values for _, values in earlier_xcom(run)):
         if _stored_xcom()["dropped"]:
             raise Unsupported("The XCom values of the runs before this one are no longer stored.")
-        print(f"WARNING No earlier run has pushed {key}. Airflow's count only after a switch-over.")
+        text = f"No earlier run has pushed {key}. Airflow's count only after a switch-over."
+        if earlier_xcom(run):
+            print("INFO " + text)
+        else:
+            warn("airflow.missing-history", text)
 
 
 def save_xcom(values: dict[str, Any], run: dag_run.Run) -> None:

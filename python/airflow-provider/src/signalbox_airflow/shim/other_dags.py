@@ -9,6 +9,7 @@ from typing import Any
 
 from signalbox_airflow import _airflow, _imported
 from signalbox_airflow._imported import Unsupported
+from signalbox_airflow.shim.hazards import warn
 from signalbox_airflow.shim.xcom import set_output
 
 _OPERATOR_MODULE = "operators" if _airflow.V2 else "providers.standard.operators"
@@ -28,7 +29,8 @@ class Triggers:
     def save(self, succeeded: bool) -> None:
         for dag_id, requests in self._requests.items():
             if not succeeded and requests:
-                print(f"WARNING {dag_id} is not started, because this task has not succeeded.")
+                text = f"{dag_id} is not started, because this task has not succeeded."
+                warn("airflow.not-triggered", text)
             elif self._own_task_id and requests:
                 set_output("signalbox_run", requests[0])
             elif not self._own_task_id:

@@ -14,6 +14,7 @@ import airflow.settings
 
 from signalbox_airflow import _airflow, _imported, _lookup
 from signalbox_airflow._imported import Refused
+from signalbox_airflow.shim.hazards import warn
 
 _IGNORED_DIRECTORIES = {"__pycache__", _imported.XCOM_DIRECTORY}
 # Files that an Airflow subprocess creates in AIRFLOW_HOME. They are not the task's changes.
@@ -108,7 +109,7 @@ class Project:
                 for member in archive.infolist():
                     self._apply(archive, member, file.parent.name)
         for message in self._conflicts.values():
-            print("WARNING", message)
+            warn("airflow.lost-change", message)
         if self._conflicts:
             sys.addaudithook(self._refuse_conflict)
 
@@ -177,7 +178,12 @@ class Project:
                 if self.passes_files
                 else "No other task sees"
             )
-            print(
-                f"WARNING The task has changed {', '.join(files[:_NAMES_SHOWN])}{more} in its copy"
+            text = (
+                f"The task has changed {', '.join(files[:_NAMES_SHOWN])}{more} in its copy"
                 f" of the project. {readers} that."
             )
+            # New files are usually temporary. A file of the project is reset for the next run.
+            if any(name in self._before and name not in self._versions for name in files):
+                warn("airflow.lost-change", text)
+            else:
+                print("INFO " + text)

@@ -14,7 +14,7 @@ from airflow.configuration import conf
 from signalbox_airflow import _airflow, _imported, _lookup
 from signalbox_airflow._airflow import V2, XComArg
 from signalbox_airflow._imported import Refused, Unsupported, is_mapped
-from signalbox_airflow.shim import assets, dag_run, history, other_dags, rehearsal, states
+from signalbox_airflow.shim import assets, dag_run, hazards, history, other_dags, rehearsal, states
 from signalbox_airflow.shim.lookups import AttemptLookups
 from signalbox_airflow.shim.project import Project
 from signalbox_airflow.shim.runtime import Result, Runtime
@@ -28,6 +28,7 @@ _set_current_context = _airflow.find(
 )
 # These commands run callbacks, so they must work even if the DAG no longer loads as imported.
 _REPORTS = ("conclude", "callback")
+_EXECUTING = ("run", "poke", "request")
 
 
 def main(arguments: list[str]) -> int:
@@ -36,6 +37,9 @@ def main(arguments: list[str]) -> int:
         _require_imported_version()
         attempt = _Attempt(command)
         try:
+            if command in _EXECUTING and (reason := hazards.rejected()):
+                print(reason, file=sys.stderr)
+                return 1
             code: int = getattr(attempt, command)(target)
             return code
         finally:
@@ -191,7 +195,9 @@ class _Attempt:
         try:
             return self._load()
         except (RuntimeError, Unsupported, Refused) as error:
-            print(f"WARNING {error}\nLoading the DAG with the variables of its import instead.")
+            print(error)
+        text = "Loading the DAG with the variables of its import instead."
+        hazards.warn("airflow.old-variables", text)
         self.lookups.as_imported, self.lookups.refused = True, None
         # Reload the project's modules too, because they may have read the variables.
         for name, module in list(sys.modules.items()):
@@ -216,9 +222,10 @@ class _Attempt:
             )
         schedule = os.environ.get("SIGNALBOX_AIRFLOW_SCHEDULE")
         if schedule and schedule != _imported.schedule_text(dag):
-            print(
-                f"WARNING The schedule of {dag_id} has changed, but its job still has {schedule}."
-                " Run signalbox import airflow again, or run its git sync."
+            hazards.warn(
+                "airflow.changed-schedule",
+                f"The schedule of {dag_id} has changed, but its job still has {schedule}."
+                " Run signalbox import airflow again, or run its git sync.",
             )
         return dag
 

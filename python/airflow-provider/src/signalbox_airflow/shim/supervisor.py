@@ -64,7 +64,7 @@ def _inlet_events(dag: Any, request: Any) -> Any:
 
 
 def _previous_success(current: dag_run.Run) -> Any:
-    history.warn_of_limit()
+    history.check_query(current)
     limit = current.logical_date or current.run_after
     successes = [each for each in history.other_runs(current) if each.state == "success"]
     for each in reversed(successes):

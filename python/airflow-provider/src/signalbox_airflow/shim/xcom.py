@@ -11,6 +11,7 @@ from signalbox_airflow import _imported, _namespace
 from signalbox_airflow._airflow import redact
 from signalbox_airflow._imported import Unsupported, is_mapped
 from signalbox_airflow.shim import states
+from signalbox_airflow.shim.hazards import warn
 
 # A run's outputs are limited to 1 MiB, so each task takes only a share of half of that.
 _RUN_BYTES = 512 * 1024
@@ -72,7 +73,8 @@ class XComStore:
         if not has_values and any(
             each.state == "failed" for each in states.current(task.dag).get(task_id, {}).values()
         ):
-            print(f"WARNING {task_id} has failed, and any XCom values that it pushed are missing.")
+            text = f"{task_id} has failed, and any XCom values that it pushed are missing."
+            warn("airflow.missing-xcom", text)
 
     def values(self, task_id: str, key: str) -> dict[int, Any]:
         """A task's values for the key, by map index in ascending order."""

@@ -48,6 +48,8 @@ class Outcome:
     results: dict[str, Any] = field(default_factory=dict)
     """Each task's result, in the order in which the tasks ran."""
     skipped: list[str] = field(default_factory=list)
+    warning_codes: list[str] = field(default_factory=list)
+    """The code of each warning that a task has raised, in order."""
 
 
 class Direct:
@@ -252,6 +254,7 @@ class _Run:
             os.environ["SIGNALBOX_VALUES"] = str(set_outputs)
             result, outputs = (self._call if step.task else self._stub)(step, resolver, home)
             outputs = {**_read_values(set_outputs), **outputs}
+            self.outcome.warning_codes += _warning_codes(set_outputs)
             if self.assets is not None:
                 wanted = resolver.resolve(step.keys.get("artifacts", [])) if step.task else []
                 wanted = (
@@ -333,6 +336,7 @@ class _Run:
                 for name, x in nested.values.items()
                 if name.startswith("tasks.")
             }
+            self.outcome.warning_codes += nested.outcome.warning_codes
             return nested.outcome.results, own
         if callable(result):
             result = result(**self.evaluate(self.probes[step.name], home))
@@ -391,6 +395,12 @@ def _read_values(file: Path) -> dict[str, Any]:
         for k, _, v in lines
         if not (k == "signalbox_warning:" and v.startswith(('"python.', '"release.')))
     }
+
+
+def _warning_codes(file: Path) -> list[str]:
+    line = r'^signalbox_warning(?::="|=)(?:([a-z][a-z0-9.-]*): )?[^"\n]'
+    found = re.findall(line, file.read_text() if file.exists() else "", re.MULTILINE)
+    return [code or "custom" for code in found]
 
 
 def _parameter_values(declared: Mapping[str, Any], given: Mapping[str, Any]) -> dict[str, Any]:

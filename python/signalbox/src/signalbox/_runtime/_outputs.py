@@ -110,10 +110,9 @@ class Files:
         if not os.path.exists(full) and (self.refusal or self.limits_paths):
             return "", ""
         if self.refusal or (self.limits_paths and _size(full) > _NAMED_BYTES_MAX):
-            warn(
-                "python.passed-as-path",
-                f'later tasks get the path {inside}, but its content only through "artifacts"',
-            )
+            # This is no hazard if the job lists the file, or its tasks share a directory.
+            note = f'later tasks get the path {inside}, but its content only through "artifacts"'
+            print("signalbox: " + note, file=sys.stderr)
             return "", ""
         self._named.add(inside)
         self._marker = self._marker or self.write("bin", b"", "files")
@@ -341,10 +340,12 @@ class _Writer:
                 texts[name] = json.dumps(self.files.write_json(values[name]))
                 sizes[name] = len(name) + len(texts[name])
                 if isinstance(values[name], str) and not self.strict:
-                    warn(
-                        "python.passed-as-path",
-                        f'"{name}" is too long for an output, so tasks that are not Python functions get the path of a JSON file',
-                    )
+                    note = f'"{name}" is too long for an output, so tasks that are not Python functions get the path of a JSON file'
+                    if self.whole:
+                        # The result of a @task usually goes to Python functions, which get the text.
+                        print("signalbox: " + note, file=sys.stderr)
+                    else:
+                        warn("python.passed-as-path", note)
         return texts
 
     def _items(self, result: Any) -> list[Any]:

@@ -26,6 +26,24 @@ def cut(text: str, chars_max: int) -> str:
     return text if len(text) <= chars_max else text[: chars_max - 1] + "…"
 
 
+def rejects(code: str) -> bool:
+    """Whether this warning fails the task, because the task is strict and does not accept it."""
+    strict, *accepted = os.environ.get("SIGNALBOX_STRICT", "").split(",")
+    return strict == "true" and code not in accepted
+
+
+def warn(code: str, text: str, stops: bool = True) -> None:
+    """Adds a warning to the run's result. With `stops`, a task that rejects it ends at once."""
+    text = cut(one_line(text), 800)
+    print("Warning: " + text, flush=True)
+    # The CLI also runs this package, to compile and check jobs.
+    if "SIGNALBOX_VALUES" in os.environ:
+        with open(os.environ["SIGNALBOX_VALUES"], "ab") as file:
+            file.write(f"signalbox_warning={code}: {text}\n".encode(errors="replace"))
+        if stops and rejects(code):
+            sys.exit(f"the task is strict, and does not accept {code}: {text}")
+
+
 def main(
     sdk: dict[str, str], kind: str, options: Options, params: Params, items: list[str]
 ) -> None:

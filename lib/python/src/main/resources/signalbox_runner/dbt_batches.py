@@ -14,6 +14,7 @@ import datetime as dt
 import os
 from typing import Any
 
+from . import warn
 from .dbt_nodes import Nodes, digest
 
 _SECONDS = {"hour": 3600, "day": 86_400}
@@ -70,10 +71,10 @@ class Batches:
                     ' set "event-time: none"'
                 )
             if not choice and os.environ.get("SIGNALBOX_RULES") == "unknown":
-                print(
-                    "Warning: the microbatch models build this run's window, where release 0.4"
+                warn(
+                    "release.changed-result",
+                    "the microbatch models build this run's window, where release 0.4"
                     ' used the range of dbt. Set "event-time" or "rules" to choose.',
-                    flush=True,
                 )
             self._own_range = False
             texts = (each.strftime("%Y-%m-%dT%H:%M:%S") for each in bounds)

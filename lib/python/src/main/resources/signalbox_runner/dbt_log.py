@@ -21,6 +21,7 @@ _PIECE = re.compile(r".{1,2500}(?:\Z|\n)|.{1,2500}[\s,]|.{1,2500}", re.DOTALL)
 _NEEDS_PER_LINE = 50
 _SUCCESSES = ("success", "pass", "warn", "no-op", "reused")
 _NOT_REUSABLE = "-"
+OUTDATED = "it is out of date; to update it, retry with --task and --downstream."
 
 
 def state_of(status: object) -> str:
@@ -98,7 +99,7 @@ class Log:
         self.report(key, "REUSED", message="reused from an earlier run")
 
     def keep_outdated(self, key: str) -> None:
-        self.warnings[key] = "it is out of date; to update it, retry with --task and --downstream."
+        self.warnings[key] = OUTDATED
         self._report(key, "REUSED", 0, f"{_NOT_REUSABLE} warning: {self.warnings[key]}", [])
 
     def report(

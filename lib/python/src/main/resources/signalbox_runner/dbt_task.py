@@ -15,7 +15,7 @@ import time
 from pathlib import Path
 from typing import Any, NoReturn
 
-from . import Options, Params, call, cut, dbt_profile, one_line
+from . import Options, Params, call, cut, dbt_profile, dbt_warnings, one_line, rejects, warn
 from .dbt_batches import Batches, window
 from .dbt_log import Log, message_of, ran_token, state_of
 from .dbt_nodes import Nodes, digest, is_source
@@ -40,7 +40,6 @@ _MAY_SELECT_NOTHING = re.compile(r"--selector=|\b(state|source_status):")
 _TRUE = ("1", "true", "t", "yes", "y", "on")
 _LOCKED = ("Could not set lock on file", "Conflicting lock")
 _SQL_CHARS_MAX = 8 << 20
-_NAMES_MAX = 5
 
 
 def _fail(message: object, advice: str = "") -> NoReturn:
@@ -81,6 +80,7 @@ class _Invocation:
         for each in filter(_HAS_A_KEY.fullmatch, self.args):
             _fail(f'{each} cannot be in "args"; use the keys of "dbt", "params" and "datasource"')
         self.log = Log(os.environ.get("DBT_LOG_LEVEL") == "debug")
+        self.selectors = dbt_warnings.Selectors()
         self.manifest: Any = None
         self.skipped: list[str] = []
         self.left: set[str] = set()
@@ -110,7 +110,8 @@ class _Invocation:
 
     def _invoke(self, *arguments: str, quiet: bool = False) -> Any:
         common = ["--log-level", "none", "--no-use-colors", "--vars", self.yaml.dump(self.vars)]
-        runner = self.runner(self.manifest, [] if quiet else [self.log.on_event])
+        callbacks = [self.selectors.on_event, *([] if quiet else [self.log.on_event])]
+        runner = self.runner(self.manifest, callbacks)
         outcome = runner.invoke([*arguments, *common, *self.profile])
         pause = 0.0
         # Retrying on a locked DuckDB file is safe: the adapter opens it before anything runs.
@@ -134,6 +135,7 @@ class _Invocation:
         self.manifest = self._invoke("parse", "--no-write-json", "--no-partial-parse").result
         if self.connection:
             self.manifest.metadata.env[SCHEMA] = self.connection["schema"]
+        dbt_warnings.check_variables(self.options.get("empty", "").split(), self.manifest, project)
         if self.command == "run-operation":
             return self._operate(state)
         try:
@@ -146,6 +148,9 @@ class _Invocation:
         selection = [*self._flags("select", "exclude", "selector"), *state]
         if state and self.options.get("schema") and self.command in _RESOURCE_TYPES:
             self._protect_state(nodes, selection)
+        if selection and rejects("dbt.empty-selector") and self.command in _RESOURCE_TYPES:
+            self._list(selection)
+            self.selectors.report(stops=True)
         reused: list[str] = []
         running = set(nodes.all)
         if self._may_reuse(done):
@@ -157,6 +162,7 @@ class _Invocation:
                 self.log.warnings[key] = "it is incremental, and keeps the earlier attempt's rows."
         switches = [*self._switch("full-refresh"), *self._switch("defer"), *self._flags("threads")]
         outcome = self._invoke(*self.command.split(), *selection, *times, *switches, *self.args)
+        self.selectors.report(stops=False)
         self._conclude(outcome, nodes, reused, done)
 
     def _state(self, project: dict[str, Any]) -> list[str]:
@@ -182,15 +188,12 @@ class _Invocation:
         )
         if not shared or job in (own, own.rpartition("/")[2], "default/" + own):
             return
-        if state.has_schema(self.options["schema"]):
-            print(f"Warning: {job} has the same schema, so this task can replace its relations")
-            return
-        names = sorted({shared[key] for key in self._list(selection) & shared.keys()})
-        if names:
-            more = f" and {len(names) - _NAMES_MAX} more" if names[_NAMES_MAX:] else ""
+        names = dbt_warnings.listed({shared[key] for key in self._list(selection) & shared.keys()})
+        if names and state.has_schema(self.options["schema"]):
+            warn("dbt.same-schema", f"{job} has the same schema, so this task replaces {names}")
+        elif names:
             _fail(
-                f"nothing was built, because the task would write relations of {job}: "
-                f"{', '.join(names[:_NAMES_MAX])}{more}",
+                f"nothing was built, because the task would write relations of {job}: {names}",
                 '. They ignore "schema"; make generate_schema_name and a snapshot\'s target_schema'
                 " use target.schema, or exclude them",
             )
@@ -377,6 +380,7 @@ class _Invocation:
         tables.print_use(succeeded, filter(is_source, results), self.left)
         counts = {"nodes": len(results) + len(reused), "warnings": len(self.log.warnings)}
         call.write_outputs(counts)
+        dbt_warnings.report_nodes(self.log.warnings, nodes)
 
     def _describe(self, described: list[Any], tables: Tables) -> None:
         """Logs each node's table, description and SQL. Caps the SQL to leave room in the log."""

@@ -7,6 +7,8 @@ import os
 from pathlib import Path
 from typing import Any
 
+from . import warn
+
 # Maps each pip.conf setting to uv's equivalent environment variables.
 _SETTINGS = {
     "index-url": ("UV_DEFAULT_INDEX", "UV_INDEX_URL"),
@@ -48,7 +50,7 @@ def for_uv() -> dict[str, str]:
             and _of_pip(setting) in os.environ
             and _differ(value, _given(names))
         ):
-            print(f"Warning: uv uses {names[0]}, which differs from PIP_INDEX_URL", flush=True)
+            warn("python.other-index", f"uv uses {names[0]}, which differs from PIP_INDEX_URL")
     return variables
 
 

@@ -13,7 +13,7 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
-from . import cut, environment, indexes, one_line, project, uv_cache
+from . import cut, environment, indexes, one_line, project, uv_cache, warn
 
 ENVIRONMENTS_MAX = 20
 # Longer than a month, so that the environments of monthly jobs are not evicted.
@@ -43,10 +43,8 @@ def build_once(home: str, source: str) -> None:
         with _installer(home, building, source) as installer:
             installer.install_project(source)
     if failure.exists():
-        print(
-            f"Warning: the project itself is not installed: {failure.read_text('utf-8')}",
-            flush=True,
-        )
+        cause = failure.read_text("utf-8")
+        warn("python.not-installed", f"the project itself is not installed: {cause}")
     fcntl.flock(building, fcntl.LOCK_UN)
 
 

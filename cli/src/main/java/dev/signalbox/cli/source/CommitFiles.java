@@ -1,6 +1,7 @@
 package dev.signalbox.cli.source;
 
 import dev.signalbox.core.job.JobRules;
+import dev.signalbox.core.warning.WarningCode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -129,7 +130,7 @@ public final class CommitFiles {
     if (!tolerated) {
       throw new IOException(problem);
     }
-    log.accept("warning: " + problem);
+    log.accept(WarningCode.SYNC_MISSING_FILES.prefix() + problem);
   }
 
   private void reportMissing(Path path, String why) throws IOException {

@@ -235,5 +235,6 @@ class ProjectFilesTest {
     assertThat(sent("assets: {root: .., paths: [etl]}")).contains("etl/a.sql");
     assertThat(String.join("\n", log))
         .contains("jobs/vendor is a submodule", "etl/model.bin is in Git LFS");
+    assertThat(log).allMatch(note -> note.startsWith("Warning [sync.missing-files]: "));
   }
 }

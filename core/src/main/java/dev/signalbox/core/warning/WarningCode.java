@@ -9,6 +9,12 @@ import java.util.stream.Stream;
  */
 public enum WarningCode {
   // spotless:off
+  AIRFLOW_CHANGED_SCHEDULE("airflow.changed-schedule", "the DAG's schedule is no longer its job's", "import the DAG again"),
+  AIRFLOW_LOST_CHANGE("airflow.lost-change", "a change to a file of the project reaches no later run, or two parallel tasks have changed one file", "keep the file outside the project, or give the tasks separate files"),
+  AIRFLOW_MISSING_HISTORY("airflow.missing-history", "a task reads earlier runs or their XCom values, and none are recorded", "check the result; a switch-over brings Airflow's history"),
+  AIRFLOW_MISSING_XCOM("airflow.missing-xcom", "a task reads the XCom values of a failed task, which could not store them", "check the result, or retry the failed task"),
+  AIRFLOW_NOT_TRIGGERED("airflow.not-triggered", "a task has triggered a DAG and then skipped itself, so that DAG was not started", "trigger the DAG in a task of its own"),
+  AIRFLOW_OLD_VARIABLES("airflow.old-variables", "the DAG no longer loads, so its callbacks got the variables of its import", "correct the variables, or import the DAG again"),
   CHECK_WARNED("check.warned", "a [check](../guides/datasets.md#checks) that only warns has found rows", "correct the data, or change the check"),
   COPY_CLEANUP("copy.cleanup", "the copy has committed, but could not drop a table that it no longer needs", "drop the table that the message names"),
   COPY_CODE_PAGE("copy.code-page", "SQL Server may replace characters that are outside a column's code page", "make the column NVARCHAR, or give it a UTF-8 collation"),
@@ -27,6 +33,11 @@ public enum WarningCode {
   DATASET_NOT_READY("dataset.not-ready", "the run started although a job or dataset that it waits for was not ready", "run `signalbox repair JOB` once the input is complete"),
   DATASET_OUTDATED("dataset.outdated", "an input is outdated, or has changed since the reused tasks ran", "run the `signalbox repair` command in the message"),
   DATASET_OVERWRITTEN("dataset.overwritten", "a run with older inputs may have overwritten this run's results", "run `signalbox repair JOB`"),
+  DBT_EMPTY_SELECTOR("dbt.empty-selector", "a part of `select` or `exclude` matches no node", "correct or remove that part"),
+  DBT_EMPTY_VARIABLE("dbt.empty-variable", "a job parameter without a value has replaced the default of dbt's variable", "give the parameter a default"),
+  DBT_KEPT_ROWS("dbt.kept-rows", "a retry builds an incremental model again, which keeps the rows of the earlier attempt", "if those rows are wrong, run the model with `full-refresh`"),
+  DBT_SAME_SCHEMA("dbt.same-schema", "the task replaces relations of the job that is its `state`", "give the task another `schema`, unless it deploys"),
+  DBT_TEST_WARNED("dbt.test-warned", "a dbt test has the status `warn`, or a source is older than its `warn_after`", "correct the data, or change the test"),
   EVENT_DROPPED("event.dropped", "events were dropped, because another task had sent the same id", "use `version: 2`, or set `own-event-ids`"),
   HTTP_MORE_PAGES("http.more-pages", "the task has read only the first page of a response that may have more", "add or correct `pages`"),
   LOAD_COLUMN_CHOICE("load.column-choice", "a column that `load` selects or renames is not in the file", "correct the name, or the file"),
@@ -41,7 +52,9 @@ public enum WarningCode {
   NOTIFY_SHORTENED("notify.shortened", "a message was too long for its chat service, and was shortened", "send less, or attach a file to a mail"),
   PYTHON_CHANGED_ARGUMENT("python.changed-argument", "a Python task has changed its argument, which no other task sees", "return the changed value"),
   PYTHON_LOST_VALUE("python.lost-value", "a part of a Python task's result does not reach later tasks", "return a type that keeps it"),
-  PYTHON_PASSED_AS_PATH("python.passed-as-path", "later tasks get a path instead of a file's content or a long text", "pass the file with `artifacts`, or read it from that path"),
+  PYTHON_NOT_INSTALLED("python.not-installed", "the requirements are installed, but the project itself could not be", "correct the project's build, as the message says"),
+  PYTHON_OTHER_INDEX("python.other-index", "uv has installed from another index than `PIP_INDEX_URL`", "give uv's variable the same index, or unset one of them"),
+  PYTHON_PASSED_AS_PATH("python.passed-as-path", "a function's text is too long for an output, so tasks that are not Python functions get a file's path", "read that JSON file, or write the text to a file in `artifacts`"),
   RELEASE_CHANGED_RESULT("release.changed-result", "an earlier release would have given the job another result", "check the result, and set [`rules`](../operations/upgrade.md#jobs-keep-their-rules)"),
   RELEASE_KEPT_RESULT("release.kept-result", "the job keeps the behaviour of an earlier release, and that has affected this run", "check the result, and set [`rules`](../operations/upgrade.md#jobs-keep-their-rules)"),
   REPLICATE_NO_CURSOR("replicate.no-cursor", "a table lacks the cursor column, so all its rows were read", "name another cursor for that table"),
@@ -55,10 +68,13 @@ public enum WarningCode {
   RUN_UNCODED("run.uncoded", "the warning was recorded before the cluster reached feature level 7", "follow the message"),
   RUN_UNKNOWN_KEY("run.unknown-key", "the run's key is not one of the job's keys", "correct the key, or add it to the job"),
   RUN_WINDOW("run.window", "the run's parameters do not give its whole window", "give `window_start` and `window_end`, or `tick`"),
-  SQL_IGNORED_OPTION("sql.ignored-option", "a part of the data source's URL or settings has no effect", "correct the data source"),
+  SHELL_NO_PIPEFAIL("shell.no-pipefail", "a script has a pipe, and its shell ignores failures before the last command", "install `bash` on the worker or in the image"),
+  SQL_CHANGED_VALUE("sql.changed-value", "MySQL or MariaDB has cut, replaced or dropped a value instead of failing", "correct the value or the column's type, or use a strict `sql_mode`"),
+  SQL_IGNORED_OPTION("sql.ignored-option", "an option in the data source's URL has no effect, although it could change the data", "correct the data source"),
   SQL_OPEN_TRANSACTION("sql.open-transaction", "the program ended in a transaction, which was rolled back", "end it with COMMIT"),
   STATE_BACKFILL("state.backfill", "a backfill's task state is not the job's, so rows may be loaded again", "set `backfill-state: true`, or correct the state"),
-  SYNC_HELD_BACK("sync.held-back", "a git sync has not applied some imported DAGs", "remove the reasons that the message names");
+  SYNC_HELD_BACK("sync.held-back", "a git sync has not applied some imported DAGs", "remove the reasons that the message names"),
+  SYNC_MISSING_FILES("sync.missing-files", "a git sync has left out a submodule, a linked directory, or the content of a file in Git LFS or git-crypt", "commit the files themselves, or exclude them");
   // spotless:on
 
   private final String id;

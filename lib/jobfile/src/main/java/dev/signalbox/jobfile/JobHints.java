@@ -10,6 +10,7 @@ import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.DbtState;
 import dev.signalbox.core.job.FanOut;
 import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.job.Parameter;
 import dev.signalbox.core.job.PathPattern;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
@@ -85,6 +86,7 @@ public final class JobHints {
     for (TaskSpec task : job.spec().tasks()) {
       found.checkSharedState(job.spec(), task);
       found.checkAnyFailed(job.spec(), task);
+      found.checkDbtFlags(job.spec(), task);
       RowListHints.of(job.spec(), task).forEach(hint -> found.add(task, hint));
       SqlVariableHints.of(job.spec(), task).forEach(hint -> found.add(task, hint));
       Stream.of(task.when().condition(), task.get(TaskOption.REPEAT).until())
@@ -135,6 +137,26 @@ public final class JobHints {
                   add(
                       task,
                       "dbt's \"state\" fails in the runs that a schedule or a dataset starts; start this job with signalbox run, an event or a webhook"));
+    }
+  }
+
+  /** A parameter without a type reaches dbt as text, and Jinja takes any text for true. */
+  private void checkDbtFlags(JobSpec job, TaskSpec task) {
+    if (!(task.action() instanceof Action.Dbt dbt)) {
+      return;
+    }
+    for (Action.Argument argument : dbt.params().values()) {
+      Matcher reference = REFERENCE.matcher(argument.text());
+      String name =
+          reference.matches() && reference.group(1).equals("params") ? reference.group(2) : "";
+      if (job.params().getOrDefault(name, "").matches("(?i)true|false")
+          && job.parameters().stream()
+              .noneMatch(each -> each.name().equals(name) && each.type() != Parameter.Type.TEXT)) {
+        add(
+            task,
+            "dbt gets the parameter %s as text, so even \"false\" is true in {%% if %%}; give it \"type: boolean\""
+                .formatted(Problems.quote(name)));
+      }
     }
   }
 

@@ -132,6 +132,21 @@ class PythonJobsTest {
     assertThat(JobHints.of((JobFile.Result.Good) JobDriver.read(text))).hasSize(hints);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "'{default: false}', 1",
+    "true, 1",
+    "'{default: false, help: x}', 1",
+    "'{default: false, type: boolean}', 0",
+    "north, 0"
+  })
+  void aFlagWithoutATypeGetsAHintIfDbtReadsIt(String declaration, int hints) {
+    String text =
+        "params: {p: %s}\ntasks: {m: {dbt: {}, params: {v: '${params.p}'}}}".formatted(declaration);
+    assertThat(JobHints.mayApply(text)).isTrue();
+    assertThat(JobHints.of((JobFile.Result.Good) JobDriver.read(text))).hasSize(hints);
+  }
+
   @Test
   void progressOutlivesItsReportAndAnUpstreamRetry() {
     job.submit("tasks: {load: {script: x}, m: {needs: load, dbt: {}}}");

@@ -44,7 +44,8 @@ public record RunnerCall(
   /** Each kind embeds only the modules that it needs, because every attempt copies them. */
   public enum Kind {
     PYTHON("call imports interpreter warm"),
-    DBT("call dbt_batches dbt_log dbt_nodes dbt_profile dbt_tables dbt_task dbt_warehouses"),
+    DBT(
+        "call dbt_batches dbt_log dbt_nodes dbt_profile dbt_tables dbt_task dbt_warehouses dbt_warnings"),
     COMMAND(""),
     SCRIPT(""),
     COMPILE("call tools"),

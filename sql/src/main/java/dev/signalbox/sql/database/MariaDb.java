@@ -1,6 +1,7 @@
 package dev.signalbox.sql.database;
 
 import dev.signalbox.core.value.Values;
+import dev.signalbox.core.warning.WarningCode;
 import dev.signalbox.rows.output.ColumnType;
 import dev.signalbox.rows.output.TypeId;
 import dev.signalbox.rows.output.Value;
@@ -27,6 +28,14 @@ import org.mariadb.jdbc.util.constants.ServerStatus;
 
 /** MariaDB and MySQL. */
 final class MariaDb extends JdbcDatabase {
+  /**
+   * The server's codes for a value that it has cut (1260, 1265, 1406), replaced (1048, 1261, 1263,
+   * 1264, 1301, 1364, 1366) or dropped (1262). Others, such as a duplicate that INSERT IGNORE skips
+   * or a deprecation, occur in correct programs.
+   */
+  private static final Set<Integer> CHANGED_VALUE =
+      Set.of(1048, 1260, 1261, 1262, 1263, 1264, 1265, 1301, 1364, 1366, 1406);
+
   private static final Pattern ROW_COUNT = Pattern.compile("(?i)row_count");
 
   /** Matches a SET of the character set, including in the versioned comments that dumps use. */
@@ -129,8 +138,13 @@ final class MariaDb extends JdbcDatabase {
         ResultSet warnings = ask.executeQuery("show warnings")) {
       while (warnings.next()) {
         // Skip notes, such as the one for dropping a table that does not exist.
-        if (!"Note".equals(warnings.getString(1))) {
-          terminal.line(warnings.getString(1) + ": " + warnings.getString(3));
+        String level = warnings.getString(1);
+        if ("Warning".equals(level)) {
+          boolean changed = CHANGED_VALUE.contains(warnings.getInt(2));
+          String prefix = changed ? WarningCode.SQL_CHANGED_VALUE.prefix() : "Note: ";
+          terminal.line(prefix + warnings.getString(3));
+        } else if (!"Note".equals(level)) {
+          terminal.line(level + ": " + warnings.getString(3));
         }
       }
     }

@@ -2,7 +2,6 @@ package dev.signalbox.sql.database;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.signalbox.core.warning.WarningCode;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.sql.SQLException;
@@ -80,8 +79,7 @@ final class PostgresProtocol {
     }
     if (stream.isGssEncrypted()) {
       log.line(
-          WarningCode.SQL_IGNORED_OPTION.prefix()
-              + "with GSSAPI encryption, the TimeZone and DateStyle of the role, database and"
+          "With GSSAPI encryption, the TimeZone and DateStyle of the role, database and"
               + " server may not apply. Set them in the task's setup, or use TLS");
     }
   }

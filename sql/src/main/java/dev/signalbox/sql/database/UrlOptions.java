@@ -20,6 +20,12 @@ final class UrlOptions {
           "ssl|tls|cert|^encrypt|secur|auth|verify|trust|cipher|keystore|pubkey|publickey|gss|krb"
               + "|kerberos|requirepeer|binding|^ca(file|path)?$");
 
+  /** Options that select or change data. URLs of other clients often have harmless ones too. */
+  private static final Pattern AFFECTS_DATA =
+      Pattern.compile(
+          "schema|searchpath|database|dbname|role|zone|^tz|collat|sqlmode|readonly|init|commit"
+              + "|isolation|variables");
+
   private final Properties options;
 
   UrlOptions(Properties options) {
@@ -81,7 +87,9 @@ final class UrlOptions {
 
   static void warnIgnored(String name, StderrLog log) {
     log.line(
-        WarningCode.SQL_IGNORED_OPTION.prefix()
+        (AFFECTS_DATA.matcher(normalized(name)).find()
+                ? WarningCode.SQL_IGNORED_OPTION.prefix()
+                : "Note: ")
             + "the option \""
             + name
             + "\" in the data source's URL is ignored");

@@ -222,6 +222,16 @@ class MariaDbContractTest extends DatabaseContract {
   }
 
   @Test
+  void onlyAChangedValueIsCalledAWarning() throws Exception {
+    Result result =
+        run(
+            "create table t (i tinyint primary key); insert ignore into t values (1), (1);"
+                + " insert ignore into t values (1000)");
+
+    assertThat(result.stderr()).startsWith("Note: Duplicate entry").contains("Warning: Out of");
+  }
+
+  @Test
   void columnsOfTablesKeepTheirTypes() throws Exception {
     Result result =
         run(

@@ -5,6 +5,8 @@ import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.validation.Engines;
+import dev.signalbox.core.warning.LogWarning;
+import dev.signalbox.core.warning.WarningCode;
 
 /**
  * Makes a shell script stop at its first failed command, on every engine. The added commands share
@@ -17,8 +19,13 @@ public final class StrictShell {
   private static final String BASH = "bash -O xpg_echo -O inherit_errexit";
 
   private static final String HAS_BASH = BASH + " -c : 2>/dev/null";
+  private static final String NO_PIPEFAIL =
+      "this shell has no pipefail, so only the last command of a pipe can fail the script";
   private static final String WARNING =
-      "echo 'warning: this shell has no pipefail, so only the last command of a pipe can fail the script' >&2";
+      "echo '%s' >&2; echo '%s' >>\"${SIGNALBOX_VALUES:-/dev/null}\" || :"
+          .formatted(
+              LogWarning.shown(WarningCode.SHELL_NO_PIPEFAIL.prefix() + NO_PIPEFAIL),
+              WarningCode.SHELL_NO_PIPEFAIL.of(NO_PIPEFAIL).outputLine());
 
   private StrictShell() {}
 

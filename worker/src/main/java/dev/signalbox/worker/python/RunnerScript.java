@@ -77,6 +77,7 @@ public final class RunnerScript {
       return Optional.empty();
     }
     Map<String, List<String>> params = new TreeMap<>();
+    Map<String, String> options = new TreeMap<>(task.options());
     for (var each : ((Action.PythonProgram) written.action()).params().entrySet()) {
       String text = Objects.requireNonNull(task.params().get(each.getKey())).text();
       String json = json(each.getValue(), resolver, written);
@@ -84,8 +85,13 @@ public final class RunnerScript {
       // @task use it, so that other tasks behave as in release 0.4.
       boolean exact = isTypedItem(each.getValue(), written) && JsonArray.isJson(text);
       params.put(each.getKey(), exact ? List.of(text, json, text) : List.of(text, json));
+      if (task instanceof Action.Dbt
+          && each.getValue().text().startsWith("${params.")
+          && (text.isEmpty() || json.equals("null"))) {
+        // The runner warns if such a variable replaces a default of the project.
+        options.merge("empty", each.getKey(), (names, name) -> names + " " + name);
+      }
     }
-    Map<String, String> options = new TreeMap<>(task.options());
     if (!resolved.container().isNone()
         && resolved.files().artifacts().stream()
             .noneMatch(path -> path.startsWith(ResultFiles.DIRECTORY))) {

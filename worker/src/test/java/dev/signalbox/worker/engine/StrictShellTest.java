@@ -92,4 +92,17 @@ class StrictShellTest {
     Ended piped = run("(exit 4) | true; (exit 5); echo b", asArgument, path);
     assertThat(piped.code()).isEqualTo(piped.err().contains("no pipefail") ? 5 : 4);
   }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aPipeWithoutPipefailIsAWarningOfTheRun(boolean asArgument) throws Exception {
+    Path values = dir.resolve("the values");
+    // Replacing the option makes any shell lack it.
+    String script = StrictShell.script("false | true", asArgument).replace("-o pipefail", "-o x");
+    var builder = new ProcessBuilder("/bin/sh", "-c", script);
+    builder.environment().put("PATH", dir.toString());
+    builder.environment().put("SIGNALBOX_VALUES", values.toString());
+    assertThat(builder.start().waitFor()).isZero();
+    assertThat(values).content().startsWith("signalbox_warning=shell.no-pipefail: this shell");
+  }
 }

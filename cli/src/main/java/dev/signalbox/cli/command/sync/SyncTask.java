@@ -15,6 +15,7 @@ import dev.signalbox.core.job.JobRules;
 import dev.signalbox.core.job.VariableReferences;
 import dev.signalbox.core.registry.GitSync;
 import dev.signalbox.core.warning.LogWarning;
+import dev.signalbox.core.warning.Warning;
 import dev.signalbox.core.warning.WarningCode;
 import dev.signalbox.files.FileSet;
 import dev.signalbox.jobfile.yaml.JsonWriter;
@@ -32,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -50,6 +52,7 @@ public record SyncTask(ProcessContext context, GitSync sync) {
 
   static final String SKIP_BROKEN = "SYNC_SKIP_BROKEN";
   private static final int IDENTITY_CHARS_MAX = 8_000;
+  private static final int WARNINGS_MAX = 20;
 
   /** The first import's time, stored so that later ones do not move the Airflow cutover. */
   static final String IMPORTED_SINCE = "SYNC_IMPORTED_SINCE";
@@ -87,7 +90,10 @@ public record SyncTask(ProcessContext context, GitSync sync) {
       outputs.add(GitSync.SUBJECT + "=" + remote.describe(commit, "%s"));
       // Code that searches for the repository's root must find it as in a developer's checkout.
       Files.createDirectory(checkout.resolve(".git"));
-      ImportExtension.CommitDags imported = pack(checkout, commit, since);
+      List<Warning> warnings = new ArrayList<>();
+      ImportExtension.CommitDags imported =
+          pack(checkout, commit, since, note -> log(note, warnings));
+      warnings.stream().limit(WARNINGS_MAX).forEach(each -> outputs.add(each.outputLine()));
       read = imported.read();
       if (!imported.heldBack().isEmpty()) {
         outputs.addAll(reportHeldBack(imported.heldBack()));
@@ -137,7 +143,8 @@ public record SyncTask(ProcessContext context, GitSync sync) {
   }
 
   /** Writes the request that applies the commit. */
-  private ImportExtension.CommitDags pack(Path checkout, String commit, String since)
+  private ImportExtension.CommitDags pack(
+      Path checkout, String commit, String since, Consumer<String> notes)
       throws IOException, InterruptedException {
     var inCheckout =
         new ProcessContext(
@@ -150,7 +157,7 @@ public record SyncTask(ProcessContext context, GitSync sync) {
             context.nodes());
 
     String namespace = FullName.namespace(context.variable("SIGNALBOX_JOB", ""));
-    CommitFiles files = CommitFiles.in(checkout, JobRules.in(context.environment()), this::log);
+    CommitFiles files = CommitFiles.in(checkout, JobRules.in(context.environment()), notes);
     ImportExtension.CommitDags imported = ImportExtension.CommitDags.NOTHING;
     try {
       if (importsDags()) {
@@ -209,6 +216,11 @@ public record SyncTask(ProcessContext context, GitSync sync) {
   private void log(String line) {
     context.terminal().printOut(line + "\n");
     context.terminal().flush();
+  }
+
+  private void log(String note, List<Warning> warnings) {
+    log(LogWarning.shown(note));
+    LogWarning.in(note).ifPresent(warnings::add);
   }
 
   static CliException invalid(String problem) {

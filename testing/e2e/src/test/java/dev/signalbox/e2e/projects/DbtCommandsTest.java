@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.signalbox.api.v1.Task;
 import dev.signalbox.e2e.support.Await;
 import dev.signalbox.e2e.support.TestServer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -48,6 +49,49 @@ class DbtCommandsTest {
   @AfterEach
   void stop() {
     project.server().close();
+  }
+
+  private List<String> warningsOf(String dbtKeys, String taskKeys, String jobKeys)
+      throws Exception {
+    apply("shop", dbtKeys, taskKeys, jobKeys);
+    project.cli().succeeds("run", "shop");
+    return project.latest("shop").getWarningCodesList();
+  }
+
+  @Test
+  void hazardsAreWarningsOfTheRun() throws Exception {
+    project.write(
+        "dbt/models/d.sql",
+        "select '{{ var('region', 'north') }}' as r {% if var('few', none) %} limit 0 {% endif %}");
+    project.write("dbt/tests/odd.sql", "{{ config(severity='warn') }} from {{ ref('c') }}");
+    String optional = "params: {p: {required: false}}";
+    assertThat(warningsOf("select: a d", "params: {few: '${params.p}', region: ''}", optional))
+        .isEmpty();
+    assertThat(warningsOf("select: a+ d tpyo", "params: {region: '${params.p}'}", optional))
+        .containsExactly("dbt.empty-variable", "dbt.empty-selector", "dbt.test-warned");
+    assertThat(project.latest("shop").getWarningsList())
+        .contains("task m: no node matches tpyo", "task m: dbt reports the status warn for odd");
+  }
+
+  @Test
+  void aStrictTaskBuildsNothingIfASelectorMatchesNothing() throws Exception {
+    apply("shop", "select: a tpyo", "", "");
+    // The wrapper stands for the worker, which sets the variable for a strict task.
+    Path python = project.directory().resolve("bin/python3");
+    project.write(
+        "bin/python3",
+        "#!/bin/sh\nSIGNALBOX_STRICT=true,other exec %s/bin/python3 \"$@\""
+            .formatted(Project.dbtEnvironment()));
+    assertThat(python.toFile().setExecutable(true)).isTrue();
+    project.write(
+        "shop.yaml",
+        Files.readString(project.directory().resolve("shop.yaml"))
+            .replace("PATH: '", "PATH: '" + python.getParent() + ":"));
+    project.cli().succeeds("job", "apply", "shop.yaml");
+    project.cli().fails("run", "shop");
+    assertThat(Project.task(project.latest("shop"), "m").getMessage())
+        .contains("does not accept dbt.empty-selector: no node matches tpyo");
+    assertThat(executed("shop")).isEmpty();
   }
 
   @Test
@@ -118,6 +162,7 @@ class DbtCommandsTest {
 
     apply("deploy", "schema: main, state: prod, select: c", "", "");
     assertThat(project.cli().succeeds("run", "deploy")).contains("has the same schema");
+    assertThat(project.latest("deploy").getWarningCodesList()).containsExactly("dbt.same-schema");
     assertThat(sql("select sum(n) from marts.c")).endsWith("\n6\n");
   }
 
