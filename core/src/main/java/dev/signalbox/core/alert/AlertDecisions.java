@@ -25,9 +25,8 @@ public final class AlertDecisions {
 
   /** Finalizes the alert messages that are due, so that the leader can send them. */
   public static void close(Step<? extends AlertView> step) {
-    if (step.state().alerts().nextDueMs() <= step.state().timeMs()) {
-      WorkAlerts.remind(step);
-      Alerts alerts = step.state().alerts();
+    Alerts alerts = step.state().alerts();
+    if (alerts.nextDueMs() <= step.state().timeMs()) {
       step.emit(new AlertsChanged(alerts.closed(step.state().timeMs())));
     }
   }

@@ -1,6 +1,5 @@
 package dev.signalbox.core.alert;
 
-import dev.signalbox.core.failure.Failures;
 import dev.signalbox.core.registry.RegistryView;
 
 /** The part of the state that this package reads. */
@@ -9,7 +8,4 @@ public interface AlertView extends RegistryView {
   Alerts alerts();
 
   AlertRules alertRules();
-
-  /** Safe to read from any thread. */
-  Failures failures();
 }

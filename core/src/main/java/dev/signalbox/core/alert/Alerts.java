@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The immutable alert state: each channel's pending messages, and the failing jobs. Nothing is
- * recorded if there is no channel. From feature level 7 on, {@link WorkAlerts} decides on the
+ * recorded if there is no channel. From feature level 7 on, {@code WorkAlerts} decides on the
  * failures of registered jobs.
  */
 public final class Alerts {
@@ -45,7 +45,7 @@ public final class Alerts {
    */
   private static final int GROUPS_MAX = 1_000;
 
-  static final String BACKFILL = "backfill ";
+  public static final String BACKFILL = "backfill ";
 
   private final List<Outbox> outboxes;
   private final Streaks failing;
@@ -104,16 +104,16 @@ public final class Alerts {
         : with(failing.without(jobs.stream().flatMap(job -> failing.of(job, "")).toList()));
   }
 
-  Streaks streaks() {
+  public Streaks streaks() {
     return failing;
   }
 
-  Alerts with(Streaks other) {
+  public Alerts with(Streaks other) {
     return new Alerts(outboxes, other, serversDown);
   }
 
   /** Updates what the messages that are still open say about the job. */
-  Alerts with(String job, Unresolved now) {
+  public Alerts with(String job, Unresolved now) {
     return changed(box -> box.with(job, now));
   }
 
@@ -145,7 +145,7 @@ public final class Alerts {
    * The key by which a job's failures are grouped: the run's backfill or concurrency key. The
    * latter is hashed, because it can be as long as a parameter.
    */
-  static String group(Run run) {
+  public static String group(Run run) {
     long backfill = run.submission().origin().backfill();
     if (backfill > 0) {
       return BACKFILL + backfill;
@@ -213,7 +213,7 @@ public final class Alerts {
   }
 
   /** Reports a run of an unregistered job to the channels that have {@code everyRun} set. */
-  Alerts ofUnregisteredJob(Incident incident, long nowMs) {
+  public Alerts ofUnregisteredJob(Incident incident, long nowMs) {
     return enqueue(
         box ->
             box.channel().everyRun() && incident.event().isIn(box.channel().on()) ? incident : null,
@@ -274,7 +274,7 @@ public final class Alerts {
         : before.group().equals(newStreak.group());
   }
 
-  static Incident incident(AlertEvent event, Run run, String detail) {
+  public static Incident incident(AlertEvent event, Run run, String detail) {
     return incident(event, run, run.endedMs(), detail);
   }
 
@@ -285,7 +285,7 @@ public final class Alerts {
   }
 
   /** Queues for each channel the first incident that it wants. A deleted job is null. */
-  Alerts enqueue(List<Incident> incidents, @Nullable RegisteredJob job, long nowMs) {
+  public Alerts enqueue(List<Incident> incidents, @Nullable RegisteredJob job, long nowMs) {
     JobAlerts own = job == null ? JobAlerts.NONE : job.alerts();
     return enqueue(
         box -> {

@@ -23,7 +23,7 @@ public record Failing(
     int untold,
     long dueMs) {
   /** A nightly job alerts on every failure, and a constantly failing job twice a day. */
-  static final long REMINDER_INTERVAL_MS = 12 * 3_600_000;
+  public static final long REMINDER_INTERVAL_MS = 12 * 3_600_000;
 
   public Failing(String job, String group, long sinceMs, int runs, long toldMs, String tick) {
     this(job, group, sinceMs, runs, toldMs, tick, 0, 0, 0);
@@ -48,7 +48,7 @@ public record Failing(
     return new Failing(job, group, sinceMs, runs + 1, alertedMs, lastTick);
   }
 
-  Failing told(long clockMs) {
+  public Failing told(long clockMs) {
     return new Failing(job, group, sinceMs, runs, clockMs, "", lastRun, 0, 0);
   }
 }

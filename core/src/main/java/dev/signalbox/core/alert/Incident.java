@@ -52,7 +52,7 @@ public record Incident(
     return new Incident(event, job, run, timeMs, detail, server, other, work, unresolved);
   }
 
-  Incident ofJob(String name) {
+  public Incident ofJob(String name) {
     return new Incident(event, name, run, timeMs, detail, server, metadata, work, unresolved);
   }
 

@@ -7,23 +7,23 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** All jobs' series of failures and warnings. {@code untold} has those that owe an alert. */
-record Streaks(ByName<Failing> byName, ByName<Failing> untold) {
+public record Streaks(ByName<Failing> byName, ByName<Failing> untold) {
   static final Streaks NONE = new Streaks(ByName.empty(), ByName.empty());
 
-  @Nullable Failing get(String job, String group) {
+  public @Nullable Failing get(String job, String group) {
     return byName.get(Failing.name(job, group));
   }
 
   /** The job's series whose groups start with the prefix. */
-  Stream<Failing> of(String job, String prefix) {
+  public Stream<Failing> of(String job, String prefix) {
     return byName.between(Failing.name(job, prefix), job + "\n" + prefix + Character.MAX_VALUE);
   }
 
-  Optional<Failing> firstUntold() {
+  public Optional<Failing> firstUntold() {
     return untold.values().findFirst();
   }
 
-  Streaks with(Failing streak) {
+  public Streaks with(Failing streak) {
     Streaks others = without(streak);
     return new Streaks(
         others.byName.with(streak.name(), streak),
@@ -37,7 +37,7 @@ record Streaks(ByName<Failing> byName, ByName<Failing> untold) {
         : new Streaks(byName.with(old.name(), null), untold.with(old.dueName(), null));
   }
 
-  Streaks without(Collection<Failing> ended) {
+  public Streaks without(Collection<Failing> ended) {
     Streaks rest = this;
     for (Failing streak : ended) {
       rest = rest.without(streak);

@@ -2,8 +2,6 @@ package dev.signalbox.core.alert;
 
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
-import dev.signalbox.core.failure.Failure;
-import dev.signalbox.core.failure.Failures;
 import java.util.List;
 
 /**
@@ -13,15 +11,9 @@ import java.util.List;
  */
 public record Unresolved(long count, List<Long> runs) {
   public static final Unresolved NONE = new Unresolved(0, List.of());
-  private static final int RUNS_MAX = 5;
 
   public Unresolved {
     runs = List.copyOf(runs);
-  }
-
-  static Unresolved of(Failures failures, String job) {
-    return new Unresolved(
-        failures.count(job), failures.of(job).limit(RUNS_MAX).map(Failure::run).toList());
   }
 
   void write(ByteWriter out) {

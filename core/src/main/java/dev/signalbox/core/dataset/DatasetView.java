@@ -1,6 +1,6 @@
 package dev.signalbox.core.dataset;
 
-import dev.signalbox.core.alert.AlertView;
+import dev.signalbox.core.failure.FailureView;
 import dev.signalbox.core.failure.Failures;
 import dev.signalbox.core.schedule.Backfill;
 import dev.signalbox.core.schedule.DataWindow;
@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** The part of the state that this package reads. */
-public interface DatasetView extends DatasetFacts, ScheduleView, AlertView {
+public interface DatasetView extends DatasetFacts, ScheduleView, FailureView {
   @Override
   Datasets datasets();
 

@@ -13,7 +13,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -155,8 +154,8 @@ public record PartLog(List<Chunk> chunks, long longestMs) {
             .map(PartLog::windowOf)
             .toList();
     Function<DataWindow, Long> length = each -> each.range(each.unitMs()).length() * each.unitMs();
-    Map<Long, Long> counts =
-        recent.stream().collect(Collectors.groupingBy(length, TreeMap::new, Collectors.counting()));
+    Map<Long, Long> counts = new TreeMap<>();
+    recent.forEach(each -> counts.merge(length.apply(each), 1L, Long::sum));
     return recent.reversed().stream()
         .min(
             Comparator.comparingLong(

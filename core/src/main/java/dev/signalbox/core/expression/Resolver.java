@@ -174,9 +174,7 @@ public final class Resolver {
     }
     List<String> fields =
         Stream.of(path.substring(name.length()).split("\\.", -1)).skip(1).toList();
-    if (!fields.isEmpty() || !expression.filters().isEmpty()) {
-      requireNoSecret(name, found);
-    }
+    requireNoSecret(name, found.filter(_ -> !fields.isEmpty() || !expression.filters().isEmpty()));
     boolean keepsNull =
         nullable
             || (scope.rules().passesNullToJson()

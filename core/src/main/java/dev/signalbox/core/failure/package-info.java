@@ -1,4 +1,4 @@
-/** The unresolved failures of registered jobs. It knows neither datasets nor alerts. */
+/** The unresolved failures of registered jobs. It decides their alerts, and knows no datasets. */
 @NullMarked
 package dev.signalbox.core.failure;
 

@@ -1,11 +1,11 @@
 package dev.signalbox.core.state;
 
-import dev.signalbox.core.alert.WorkAlerts;
 import dev.signalbox.core.dataset.DatasetsChanged;
 import dev.signalbox.core.dataset.Hold;
 import dev.signalbox.core.failure.Failure;
 import dev.signalbox.core.failure.Failures;
 import dev.signalbox.core.failure.FailuresChanged;
+import dev.signalbox.core.failure.WorkAlerts;
 import dev.signalbox.core.machine.Step;
 import dev.signalbox.core.retry.Work;
 import dev.signalbox.core.run.Run;

@@ -18,6 +18,7 @@ import dev.signalbox.core.dataset.trigger.DatasetTriggers;
 import dev.signalbox.core.dataset.trigger.KeyBatches;
 import dev.signalbox.core.dataset.trigger.RunStarts;
 import dev.signalbox.core.failure.ForgetFailures;
+import dev.signalbox.core.failure.WorkAlerts;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.machine.ClusterCommand;
 import dev.signalbox.core.machine.ClusterEvent;
@@ -133,6 +134,7 @@ final class StateMachine {
     KeyBatches.passTime(step);
     new Leftovers(step).passTime();
     step.checkTriggers();
+    WorkAlerts.remind(step);
     AlertDecisions.close(step);
     Requests.expire(step);
   }

@@ -32,6 +32,10 @@ record SecretOutputs(WorkerPort.Held attempt, WorkerContext.OutputFiles files) {
   /** A shorter field of a secret object, such as a user's name, would match ordinary text. */
   private static final int FIELD_CHARS_MIN = 8;
 
+  static Optional<SecretOutputs> of(WorkerPort.Held attempt, WorkerContext.OutputFiles files) {
+    return Optional.of(new SecretOutputs(attempt, files)).filter(_ -> !names(attempt).isEmpty());
+  }
+
   static List<String> names(WorkerPort.Held attempt) {
     return attempt.run().taskSpec(attempt.task()).get(TaskOption.SECRET_OUTPUTS);
   }

@@ -155,7 +155,7 @@ record TaskSource(Held attempt, TaskSecrets secrets) {
         .toList();
   }
 
-  AttemptOrder applyTo(AttemptOrder resolved, AttemptConnections connections) {
+  private Map<String, String> environment(AttemptOrder resolved) {
     Map<String, String> env = new TreeMap<>(resolved.task().env());
     // Refresh the cluster variables that are read when an attempt starts. Remove the values saved
     // with the run first, because a variable may have been deleted since.
@@ -176,8 +176,15 @@ record TaskSource(Held attempt, TaskSecrets secrets) {
     if (!(task().action() instanceof Action.Dbt || task().action() instanceof Action.Sync)) {
       env.remove(JobRules.VARIABLE);
     }
+    return env;
+  }
+
+  AttemptOrder applyTo(AttemptOrder resolved, AttemptConnections connections) {
     TaskSpec task =
-        resolved.task().withEnv(env).with(TaskOption.IDENTITY, secrets.identity(resolved.task()));
+        resolved
+            .task()
+            .withEnv(environment(resolved))
+            .with(TaskOption.IDENTITY, secrets.identity(resolved.task()));
     AttemptOrder order = resolved.withTask(task);
     AttemptOrder runnable =
         (!task.container().isNone() && task.action().equals(RunStage.IMAGE_COMMAND))

@@ -4,7 +4,6 @@ import dev.signalbox.core.access.TaskSecrets;
 import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.expression.ExpressionException;
-import dev.signalbox.core.expression.Resolver;
 import dev.signalbox.core.job.Lookups;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.machine.Decision;
@@ -213,7 +212,7 @@ public final class Worker implements WorkerPort, AttemptListener {
             Outcome.lost("after a restart, its large inputs could not be read again"));
       } else {
         assign(attempt, task, engine);
-        var stored = new TaskSource(attempt, stored(attempt).secrets());
+        var stored = new TaskSource(attempt, context.stored(attempt).secrets());
         masks.add(engine, attempt.key(), stored.masked());
         masks.add(engine, attempt.key(), saved.get());
         deadlines.begin(attempt.key(), HeldOrders.timeoutMs(attempt));
@@ -252,9 +251,7 @@ public final class Worker implements WorkerPort, AttemptListener {
     enginesByAttempt.put(key, engine);
     reports.watch(attempt);
     endReports.put(key, EndReports.forAttempt(attempt, task.spec(), context.files()));
-    if (!SecretOutputs.names(attempt).isEmpty()) {
-      secretOutputs.put(key, new SecretOutputs(attempt, context.files()));
-    }
+    SecretOutputs.of(attempt, context.files()).ifPresent(own -> secretOutputs.put(key, own));
     Adoption.of(attempt.run().task(attempt.task()))
         .ifPresent(pod -> Ability.tell(engine, Ability.Shares.class, own -> own.adopt(key, pod)));
     var files = HeldOrders.transfer(attempt, task);
@@ -313,10 +310,6 @@ public final class Worker implements WorkerPort, AttemptListener {
     return credentials.flatMap(all -> all.of(attempt.key()));
   }
 
-  private Credentials.Granted stored(Held attempt) {
-    return new Credentials.Granted(context.opening().apply(attempt.secrets()), Map.of(), 0);
-  }
-
   private void startNow(Held attempt, LeasePeriod period, TaskFiles files) {
     BoundTask task = attempt.bound();
     if (task.isLoaded()) {
@@ -341,7 +334,7 @@ public final class Worker implements WorkerPort, AttemptListener {
     }
     AttemptKey key = attempt.key();
     TaskSpec spec = attempt.policy().applyUmask(task.spec());
-    Credentials.Granted granted = granted(attempt).orElseGet(() -> stored(attempt));
+    Credentials.Granted granted = granted(attempt).orElseGet(() -> context.stored(attempt));
     TaskSecrets secrets = granted.secrets();
 
     Optional<String> problem = HeldOrders.problem(attempt, spec, files, granted);
@@ -350,7 +343,7 @@ public final class Worker implements WorkerPort, AttemptListener {
       return;
     }
     try {
-      Resolver resolver = new SecretInputs(secrets).open(task).resolver();
+      var resolver = new SecretInputs(secrets).open(task).resolver();
       AttemptOrder order = HeldOrders.resolved(attempt, spec, resolver, secrets, context.files());
       SecretInputs.check(order, files);
       assign(attempt, task, engine);
@@ -369,8 +362,7 @@ public final class Worker implements WorkerPort, AttemptListener {
       delayed.add(key);
       context.later().run(() -> resume(attempt, () -> startNow(attempt, period)), RETRY_MS);
     } catch (ExpressionException e) {
-      String message = ErrorCode.PARAMETER_MISSING.message(e.explanation());
-      ended(key, Outcome.failed(message), 0, 0);
+      ended(key, Outcome.failed(ErrorCode.PARAMETER_MISSING, e.explanation()), 0, 0);
     }
   }
 

@@ -6,6 +6,7 @@ import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.TaskFiles;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -27,6 +28,11 @@ public record WorkerContext(
     Copies copies,
     UnaryOperator<TaskSecrets> opening,
     Compiling compiling) {
+
+  /** The attempt's decrypted secrets, without those of external stores. */
+  Credentials.Granted stored(WorkerPort.Held attempt) {
+    return new Credentials.Granted(opening.apply(attempt.secrets()), Map.of(), 0);
+  }
 
   /** Renders a job's bundled files and templates for a task, which may take a second. */
   @FunctionalInterface

@@ -184,17 +184,15 @@ public final class BackfillCommand extends ClientCommand {
         .filter(text -> !text.isEmpty())
         .forEach(text -> context.terminal().printErr("warning: " + text + "\n"));
     warnOfState(backfill);
-    target
-        .printer(context)
-        .document(
-            backfill,
-            () ->
-                (dryRun
-                        ? inZoneOf(backfill.getJob()).wouldRun(backfill)
-                        : inZoneOf(backfill.getJob()).begun(backfill))
-                    + BackfillText.unready(backfill)
-                    + BackfillText.triggered(backfill, downstream));
+    target.printer(context).document(backfill, () -> describe(backfill));
     return ExitCode.SUCCEEDED;
+  }
+
+  private String describe(Backfill backfill) {
+    var text = inZoneOf(backfill.getJob());
+    return (dryRun ? text.wouldRun(backfill) : text.begun(backfill))
+        + BackfillText.unready(backfill)
+        + BackfillText.triggered(backfill, downstream);
   }
 
   private void warnOfState(Backfill backfill) {

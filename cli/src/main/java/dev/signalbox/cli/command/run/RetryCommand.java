@@ -100,6 +100,12 @@ public final class RetryCommand extends ClientCommand {
       description = "Override a parameter. May be repeated.")
   private List<String> params = new ArrayList<>();
 
+  @Option(
+      names = "--unresolved",
+      description =
+          "With filters, leave out the runs that were dismissed, or cancelled without harm.")
+  private boolean unresolved;
+
   @Mixin private RunFilters filters = new RunFilters();
   @Mixin private OutputOptions output = new OutputOptions();
 
@@ -133,6 +139,7 @@ public final class RetryCommand extends ClientCommand {
         known.stream()
             .filter(old -> ENDED_BADLY.contains(old.getState()) && !retried.contains(old.getId()))
             .filter(old -> old.getRepairedBy().isEmpty() && old.getSupersededBy().isEmpty())
+            .filter(old -> old.getUnresolved() || !unresolved)
             .toList();
     if (ended.isEmpty()) {
       context.terminal().printErr("no failed runs match the filters\n");

@@ -132,7 +132,7 @@ final class AlertText {
     return switch (event) {
       case FAILURE ->
           ofRuns
-              ? "failed; see signalbox list --unresolved, and repair a job with: signalbox retry --failed --name JOB"
+              ? "failed; see signalbox list --unresolved, and repair a job with: signalbox retry --failed --unresolved --name JOB"
               : "failed";
       case LATE -> "are late";
       case APPROVAL -> "need approval";
@@ -148,7 +148,7 @@ final class AlertText {
   private static Optional<String> repair(Incident incident) {
     Unresolved open = incident.unresolved();
     if (open.count() > 1) {
-      return Optional.of("signalbox retry --failed --name " + incident.job());
+      return Optional.of("signalbox retry --failed --unresolved --name " + incident.job());
     }
     return open.runs().stream()
         .findFirst()

@@ -117,6 +117,7 @@ public final class WorkerCalls implements AutoCloseable {
       UnaryOperator<Command> encrypt,
       CredentialBroker credentials,
       Executor blocking) {
+    // Exempt from parameters: each is a field.
     this.cluster = cluster;
     this.replica = cluster.replica();
     this.outputs = outputs;

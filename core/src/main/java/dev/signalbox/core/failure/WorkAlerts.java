@@ -1,6 +1,11 @@
-package dev.signalbox.core.alert;
+package dev.signalbox.core.failure;
 
-import dev.signalbox.core.failure.Failure;
+import dev.signalbox.core.alert.Alerts;
+import dev.signalbox.core.alert.AlertsChanged;
+import dev.signalbox.core.alert.Failing;
+import dev.signalbox.core.alert.Incident;
+import dev.signalbox.core.alert.Streaks;
+import dev.signalbox.core.alert.Unresolved;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.machine.Step;
 import dev.signalbox.core.registry.AlertEvent;
@@ -26,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class WorkAlerts {
   private static final int WORK_CHARS_MAX = 200;
+  private static final int NAMED_RUNS_MAX = 5;
   private static final int REMINDERS_PER_ENTRY_MAX = 1_000;
 
   /** Starts the group of a warning's series. No group of failures has it. */
@@ -36,12 +42,12 @@ public final class WorkAlerts {
 
   private static final int CODES_MAX = 100;
 
-  private final Step<? extends AlertView> step;
-  private final AlertView state;
+  private final Step<? extends FailureView> step;
+  private final FailureView state;
   private final String job;
 
   /** Use it after the failures have changed. */
-  public WorkAlerts(Step<? extends AlertView> step, String job) {
+  public WorkAlerts(Step<? extends FailureView> step, String job) {
     this.step = step;
     this.state = step.state();
     this.job = job;
@@ -191,7 +197,7 @@ public final class WorkAlerts {
   }
 
   /** Counts the failures that no alert has named for twelve hours. */
-  static void remind(Step<? extends AlertView> step) {
+  public static void remind(Step<? extends FailureView> step) {
     for (int count = 0; count < REMINDERS_PER_ENTRY_MAX; count++) {
       Failing due = step.state().alerts().streaks().firstUntold().orElse(null);
       if (due == null || due.dueMs() > step.state().timeMs()) {
@@ -258,7 +264,9 @@ public final class WorkAlerts {
   }
 
   private Unresolved unresolved() {
-    return Unresolved.of(state.failures(), job);
+    Failures all = state.failures();
+    return new Unresolved(
+        all.count(job), all.of(job).limit(NAMED_RUNS_MAX).map(Failure::run).toList());
   }
 
   /** A deleted job has no series, because nothing would end them. */
