@@ -95,10 +95,7 @@ public record TaskSecrets(
   /** The secret outputs among the task's inputs, if this run or one that it retries wrote them. */
   private static Map<String, String> secretOutputs(Run run, int task) {
     Map<String, String> found = new TreeMap<>();
-    TaskSpec spec = run.taskSpec(task);
-    if (spec.needs().isEmpty()
-        && spec.parent().isEmpty()
-        && spec.get(TaskOption.SECRET_OUTPUTS).isEmpty()) {
+    if (!run.spec().tasks().hasSecretOutputs()) {
       return found;
     }
     List<RunId> earlier = RunMetadata.of(run).carryover().runs();

@@ -166,6 +166,12 @@ public final class TaskGraph extends AbstractList<TaskSpec> implements RandomAcc
     return waits;
   }
 
+  public boolean hasSecretOutputs() {
+    return tasks.size() == 1
+        ? !tasks.getFirst().get(TaskOption.SECRET_OUTPUTS).isEmpty()
+        : lookup().hasSecretOutputs();
+  }
+
   public boolean hasTeardowns() {
     return tasks.size() > 1 && lookup().hasTeardowns();
   }

@@ -27,6 +27,7 @@ final class TaskIndex {
   private int changes;
   private int teardowns;
   private int withArtifacts;
+  private int withSecretOutputs;
   private long bytes;
   private boolean hasUnknownNeeds;
 
@@ -62,6 +63,7 @@ final class TaskIndex {
     next.changes = changes + changed.size();
     next.teardowns = teardowns;
     next.withArtifacts = withArtifacts;
+    next.withSecretOutputs = withSecretOutputs;
     next.bytes = bytes;
     next.addNames(after, before.size());
     replaced.forEach(place -> next.count(before.get(place), place, -1));
@@ -89,6 +91,7 @@ final class TaskIndex {
     }
     teardowns += task.get(TaskOption.TEARS_DOWN).isEmpty() ? 0 : sign;
     withArtifacts += TaskGraph.hasArtifacts(task) ? sign : 0;
+    withSecretOutputs += task.get(TaskOption.SECRET_OUTPUTS).isEmpty() ? 0 : sign;
     bytes += sign * bytesOf(task);
   }
 
@@ -132,6 +135,10 @@ final class TaskIndex {
 
   List<Integer> readers(String name) {
     return readers.getOrDefault(name, base == null ? List.of() : base.readers(name));
+  }
+
+  boolean hasSecretOutputs() {
+    return withSecretOutputs > 0;
   }
 
   boolean hasTeardowns() {

@@ -82,6 +82,7 @@ class TaskKindTest {
       sends: e                                | PROGRAMS EXTENSION
       reads-vars: v                           | PROGRAMS
       sets-vars: v                            | PROGRAMS
+      secret-outputs: token                   | PROGRAMS EXTENSION
       container: image, datasource: db        | CODE SQL LOAD DATABASE
       pod-template: p, container: image, runs-on: kubernetes, datasource: db | CODE SQL LOAD DATABASE
       """;

@@ -78,10 +78,6 @@ class WorkSimulationTest {
             + "}");
     jobs.register(
         "{version: 2, name: rows, " + tasks.formatted(", state: {last: 0}", "rows") + "}");
-    for (String job : JOBS) {
-      missing.put(job, new TreeMap<>());
-      untold.put(job, new TreeSet<>());
-    }
     for (int step = 0; step < 60; step++) {
       act();
       pass(random.nextInt(8) == 0 ? 13 * HOUR_MS : 5_000);
@@ -90,11 +86,19 @@ class WorkSimulationTest {
     pass(13 * HOUR_MS);
     assertThat(untold.values()).allMatch(Set::isEmpty);
 
-    JOBS.forEach(job -> List.copyOf(missing.get(job).values()).forEach(run -> retry(run, false)));
+    JOBS.forEach(job -> List.copyOf(missing(job).values()).forEach(run -> retry(run, false)));
     pass(5_000);
     JOBS.forEach(this::check);
     assertThat(jobs.state.failures().all()).isEmpty();
     assertThat(jobs.state.alerts().failing()).isEmpty();
+  }
+
+  private Map<String, Run> missing(String job) {
+    return missing.computeIfAbsent(job, _ -> new TreeMap<>());
+  }
+
+  private Set<String> untold(String job) {
+    return untold.computeIfAbsent(job, _ -> new TreeSet<>());
   }
 
   private void act() {
@@ -154,8 +158,8 @@ class WorkSimulationTest {
     String key = run.submission().origin().details().inputs().key();
     DataWindow window = DataWindow.ofRun(run.submission().params()).orElse(null);
     jobs.apply(new ChangeDatasets(new DatasetRequest.Dismiss(run.id().value(), job, key, window)));
-    missing.get(job).remove(pieces.get(run.id()));
-    untold.get(job).remove(pieces.get(run.id()));
+    missing(job).remove(pieces.get(run.id()));
+    untold(job).remove(pieces.get(run.id()));
   }
 
   /** The watermark moves before the write can fail. */
@@ -168,10 +172,10 @@ class WorkSimulationTest {
     String job = run.spec().name();
     pieces.put(run.id(), piece);
     if (run.state() == RunState.SUCCEEDED) {
-      missing.get(job).remove(piece);
-      untold.get(job).remove(piece);
-    } else if (missing.get(job).put(piece, run) == null) {
-      untold.get(job).add(piece);
+      missing(job).remove(piece);
+      untold(job).remove(piece);
+    } else if (missing(job).put(piece, run) == null) {
+      untold(job).add(piece);
     }
   }
 
@@ -181,8 +185,8 @@ class WorkSimulationTest {
       Digest message = jobs.state.alerts().outbox("ops").orElseThrow().owed();
       for (Incident alert : message.incidents()) {
         lastAlerts.put(alert.job(), alert);
-        assertThat(alert.unresolved().count()).isEqualTo(missing.get(alert.job()).size());
-        untold.get(alert.job()).clear();
+        assertThat(alert.unresolved().count()).isEqualTo(missing(alert.job()).size());
+        untold(alert.job()).clear();
       }
       jobs.apply(new AlertCommand.AlertTried("ops", message.number(), ""));
     }
@@ -190,7 +194,7 @@ class WorkSimulationTest {
 
   private void check(String job) {
     List<Long> lacking =
-        missing.get(job).values().stream().map(run -> run.id().value()).sorted().toList();
+        missing(job).values().stream().map(run -> run.id().value()).sorted().toList();
     assertThat(jobs.state.failures().of(job).map(Failure::run)).as("the list").isEqualTo(lacking);
     List<Long> byHistory = new ArrayList<>();
     jobs.ended().stream()

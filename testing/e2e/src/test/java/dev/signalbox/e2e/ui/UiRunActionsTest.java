@@ -186,8 +186,9 @@ class UiRunActionsTest {
   void aWarningShowsItsRemedyAndLeadsToTheRunsWithItsCode() throws Exception {
     failure("plain");
     String job =
-        "tasks: {load: {script: 'echo \"signalbox_warning=load.footer: %s\" >$SIGNALBOX_VALUES'}}";
-    String run = ui.awaitEnd(ui.submit("warned", job.formatted(MARKUP)));
+        "tasks: {load: {script: 'echo \"signalbox_warning=load.footer: %s\" >$SIGNALBOX_VALUES'}}"
+            .formatted(MARKUP);
+    String run = ui.awaitEnd(ui.submit("warned", job));
     Page page = ui.open("runs/" + run);
     expect(page.locator(".notice")).containsText("task load: " + MARKUP + " [load.footer]");
     expect(page.locator(".notice")).containsText("What to do: set footer.");
