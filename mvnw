@@ -82,11 +82,11 @@ web_libraries
 if [ -n "${MVNW_MAVEN:-}" ]; then
   home=$MVNW_MAVEN
 elif [ ! -x "$home/bin/mvn" ] && ! install_maven; then
-  # No network: an installed Maven 3.9 does as well.
+  # No network: an installed Maven 3.10 does as well.
   installed=$(command -v mvn || true)
   case $("${installed:-false}" -version 2>/dev/null | head -n 1) in
-    'Apache Maven 3.9.'*) say "mvnw: could not fetch $url; using $installed" && exec "$installed" "$@" ;;
-    *) say "mvnw: could not fetch $url, and no Maven 3.9 is installed. Check the network, or set MVNW_REPOURL to a mirror." && exit 2 ;;
+    'Apache Maven 3.10.'*) say "mvnw: could not fetch $url; using $installed" && exec "$installed" "$@" ;;
+    *) say "mvnw: could not fetch $url, and no Maven 3.10 is installed. Check the network, or set MVNW_REPOURL to a mirror." && exit 2 ;;
   esac
 fi
 if [ -n "${MVNW_CLASS_PATH:-}" ]; then

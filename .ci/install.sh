@@ -7,10 +7,11 @@ kubernetes=/opt/signalbox-kubernetes
 mysql=/opt/signalbox-mysql
 node=/opt/signalbox-node
 promtool=/opt/signalbox-promtool
+python_home=/opt/signalbox-python
 s3=/opt/signalbox-s3
 vault=/opt/signalbox-vault
 system_path=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
-export PATH=$PATH:$system_path:$go/bin:$kubernetes/bin:$mysql/bin:$promtool/usr/bin
+export PATH=$python_home/bin:$PATH:$system_path:$go/bin:$kubernetes/bin:$mysql/bin:$promtool/usr/bin
 
 # For commands that download, never for tests.
 retry() {
@@ -50,8 +51,8 @@ link_to_cache() { # LINK VERSION FILE...
 
 # Lint runs as nobody, who cannot use a Node.js in root's home directory, and may lack root's npm configuration.
 install_node() {
-  PATH=$node/bin:$system_path bash -c 'command -v npm && node -e "process.exit(+(parseInt(process.versions.node) < 20))"' >/dev/null ||
-    conda_packages "$node" nodejs=22
+  PATH=$node/bin:$system_path bash -c 'command -v npm && node -e "process.exit(+(parseInt(process.versions.node) < 26))"' >/dev/null ||
+    conda_packages "$node" nodejs=26
 }
 
 install_web_tools() {
@@ -85,6 +86,7 @@ install_common_prerequisites() {
   dpkg -s libgomp1 &>/dev/null || packages libgomp1
   # Tasks of other OS users need the system's Python.
   /usr/bin/python3 -c 'import ensurepip, venv' 2>/dev/null || packages python3-venv
+  [[ $(python3 -V) == "Python $(<.python-version)."* ]] || conda_packages "$python_home" "python=$(<.python-version)"
   link_python_environments
 }
 

@@ -21,12 +21,13 @@
           <compilerId>eclipse</compilerId><proc>none</proc><release>25</release><showWarnings>false</showWarnings>
         </configuration>
         <dependencies>
-          <dependency><groupId>org.codehaus.plexus</groupId><artifactId>plexus-compiler-eclipse</artifactId><version>2.15.0</version></dependency>
-          <dependency><groupId>org.eclipse.jdt</groupId><artifactId>ecj</artifactId><version>3.44.0</version></dependency>
+          <!-- The version of plexus-compiler-api that the plugin uses. -->
+          <dependency><groupId>org.codehaus.plexus</groupId><artifactId>plexus-compiler-eclipse</artifactId><version>2.17.0</version></dependency>
+          <dependency><groupId>org.eclipse.jdt</groupId><artifactId>ecj</artifactId><version>3.47.0</version></dependency>
         </dependencies>
       </plugin>
       <plugin>
-        <groupId>io.github.ascopes</groupId><artifactId>protobuf-maven-plugin</artifactId><version>5.1.11</version>
+        <groupId>io.github.ascopes</groupId><artifactId>protobuf-maven-plugin</artifactId><version>5.1.14</version>
         <configuration>
           <protoc kind="binary-maven"><version>${protobuf.version}</version></protoc>
         </configuration>

@@ -30,7 +30,7 @@ build_linted() {
   # This compile is long enough to repay the optimizing compiler.
   MAVEN_OPTS="${MAVEN_OPTS-} -XX:TieredStopAtLevel=4" with_error_prone build_all || status=1
   for target in {.,extensions,lib,testing}/*/target; do
-    mkdir "$target/lint" &&
+    mkdir -p "$target/lint" &&
       find "$target" -maxdepth 1 \( -name '*classes' -o -name generated-sources -o -name protobuf-maven-plugin \) -exec cp -a {} "$target/lint" \; || return 1
   done
   touch target/linted
@@ -158,6 +158,8 @@ build_if_stale() {
 
 # Also writes each module's class path for the test runner.
 build_with_tests() { # PHASE [MAVEN ARGS...]
+  # These have only tests. The compiler plugin warns of a missing directory of main classes.
+  mkdir -p testing/{checks,e2e,fuzz,smoke}/target/{,lint/}classes
   maven_warnings -T1C -DskipTests "$@" dependency:build-classpath -Dmdep.outputFile=target/test-class-path
 }
 

@@ -10,7 +10,7 @@ web_libraries() {
   mkdir -p "$to/lib"
   work=$(mktemp -d "$to/work.XXXXXX")
   trap 'rm -rf "$work"' EXIT
-  web_library preact dist/preact.module.js hooks/dist/hooks.module.js
+  web_library preact dist/preact.mjs hooks/dist/hooks.mjs
   web_library htm dist/htm.module.js
   web_library markdown-it dist/browser/markdown-it.umd.min.js
   web_library uplot dist/uPlot.iife.min.js dist/uPlot.min.css

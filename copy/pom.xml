@@ -10,11 +10,11 @@
   </properties>
   <dependencies>
     <!-- The annotations of the PostgreSQL driver's classes, which a compile with all warnings needs. -->
-    <dependency><groupId>org.checkerframework</groupId><artifactId>checker-qual</artifactId><version>3.48.3</version><scope>provided</scope></dependency>
+    <dependency><groupId>org.checkerframework</groupId><artifactId>checker-qual</artifactId><version>4.5.0</version><scope>provided</scope></dependency>
     <!-- This module's class path is appended to that of the SQL process. -->
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-sql</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-tabular</artifactId></dependency>
-    <dependency><groupId>org.dhatim</groupId><artifactId>fastexcel</artifactId><version>0.20.2</version></dependency>
+    <dependency><groupId>org.dhatim</groupId><artifactId>fastexcel</artifactId><version>0.20.4</version></dependency>
     <!-- The StAX parser for workbooks. -->
     <dependency><groupId>com.fasterxml</groupId><artifactId>aalto-xml</artifactId><version>1.4.0</version><scope>runtime</scope></dependency>
   </dependencies>

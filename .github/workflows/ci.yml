@@ -62,6 +62,13 @@ jobs:
           distribution: temurin
           java-version: "25"
 
+      # Released clients and Airflow 2 need Python 3.11. The last version is the default.
+      - uses: actions/setup-python@v6
+        with:
+          python-version: |
+            3.11
+            3.14
+
       # .ci/install.sh installs Go, Node.js, Kubernetes and MySQL from conda-forge if they are missing.
       - uses: mamba-org/setup-micromamba@v2
         with:

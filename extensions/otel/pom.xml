@@ -4,7 +4,7 @@
   <parent><groupId>dev.signalbox</groupId><artifactId>signalbox</artifactId><version>0.7.0-SNAPSHOT</version><relativePath>../../pom.xml</relativePath></parent>
   <artifactId>signalbox-otel</artifactId>
   <name>Signalbox OpenTelemetry: traces and task logs over OTLP</name>
-  <properties><opentelemetry.version>1.68.0</opentelemetry.version></properties>
+  <properties><opentelemetry.version>1.69.1</opentelemetry.version></properties>
   <dependencies>
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-server</artifactId><scope>provided</scope></dependency>
     <dependency>

@@ -6,7 +6,7 @@
   <name>Signalbox SFTP: connections to SFTP servers</name>
   <dependencies>
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-spi</artifactId><scope>provided</scope></dependency>
-    <dependency><groupId>com.github.mwiede</groupId><artifactId>jsch</artifactId><version>2.28.8</version></dependency>
+    <dependency><groupId>com.github.mwiede</groupId><artifactId>jsch</artifactId><version>2.28.10</version></dependency>
   </dependencies>
   <build>
     <plugins>

@@ -23,7 +23,7 @@
         <dependency><groupId>org.apache.arrow</groupId><artifactId>arrow-vector</artifactId><scope>test</scope></dependency>
         <dependency><groupId>org.apache.arrow</groupId><artifactId>arrow-memory-unsafe</artifactId><scope>test</scope></dependency>
         <!-- Annotations of the reader's classes, which it does not bring itself. -->
-        <dependency><groupId>org.checkerframework</groupId><artifactId>checker-qual</artifactId><version>3.53.1</version><scope>test</scope></dependency>
+        <dependency><groupId>org.checkerframework</groupId><artifactId>checker-qual</artifactId><version>4.5.0</version><scope>test</scope></dependency>
       </dependencies>
     </profile>
   </profiles>

@@ -24,7 +24,7 @@
     <!-- Arrow's own reader. -->
     <dependency><groupId>org.apache.arrow</groupId><artifactId>arrow-vector</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.apache.arrow</groupId><artifactId>arrow-memory-unsafe</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>org.checkerframework</groupId><artifactId>checker-qual</artifactId><version>3.53.1</version><scope>test</scope></dependency>
+    <dependency><groupId>org.checkerframework</groupId><artifactId>checker-qual</artifactId><version>4.5.0</version><scope>test</scope></dependency>
     <!-- Drives the system's Chromium, and checks the web UI's accessibility. -->
     <dependency><groupId>com.microsoft.playwright</groupId><artifactId>playwright</artifactId><version>${playwright.version}</version><scope>test</scope></dependency>
     <dependency>

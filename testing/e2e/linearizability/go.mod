@@ -1,5 +1,5 @@
 module signalbox.dev/e2e/linearizability
 
-go 1.19
+go 1.27
 
 require github.com/anishathalye/porcupine v1.3.1

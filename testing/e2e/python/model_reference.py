@@ -31,14 +31,11 @@ OBJECTIVES = {
     "cancer": {"objective": "binary:logistic"},
     "diabetes": {"objective": "reg:squarederror"},
 }
-# xgboost 3.2, the last for Python 3.11, chooses other histogram bins than 3.4 for a feature with
-# more values than bins. With 3.4 or later, the default number of bins is compared.
-BINS = 1024 if xgboost.__version__.startswith("3.2.") else 256
 BOOSTERS = {
-    "gbtree": {"max_depth": 4, "eta": 0.2, "min_child_weight": 2, "max_bin": BINS},
+    "gbtree": {"max_depth": 4, "eta": 0.2, "min_child_weight": 2},
     "gblinear": {"lambda": 0.1, "nthread": 1},
     # Dropout is random, and the versions of XGBoost need not draw the same numbers.
-    "dart": {"max_depth": 3, "skip_drop": 1, "max_bin": BINS},
+    "dart": {"max_depth": 3, "skip_drop": 1},
 }
 
 

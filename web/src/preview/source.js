@@ -37,7 +37,7 @@ export class Source {
     const url = downloadUrl(this.run, 'artifacts:download', { task, path });
     const reader = (await open({ method: 'GET', url }, this.signal)).body?.getReader();
     const chunks = [];
-    for (let size = 0; reader && size <= bytesMax; ) {
+    for (let size = 0; reader && size <= bytesMax;) {
       const { value } = await reader.read();
       if (!value) break;
       chunks.push(value);

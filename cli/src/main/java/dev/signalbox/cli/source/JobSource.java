@@ -200,7 +200,7 @@ public final class JobSource {
     TaskSpec task = TaskSpec.of(name, new Action.Command(command));
     String image = options.image;
     if (image != null && !Container.isImage(image)) {
-      throw CliException.invalid("--image", image, "an image name, such as python:3.13");
+      throw CliException.invalid("--image", image, "an image name, such as python:3.15");
     }
     task = image == null ? task : task.withContainer(Container.of(image));
     single(input ? task.withInput() : task, context.directory(), request);

@@ -29,26 +29,22 @@ public final class Cells {
   }
 
   public static void append(Object cell, Product product, StringBuilder text) {
-    if (cell instanceof Long number) {
-      text.append(number.longValue());
-    } else if (cell instanceof Double number) {
-      text.append(number.doubleValue());
-    } else if (cell instanceof BigDecimal number) {
-      text.append(number.toPlainString());
-    } else if (cell instanceof LocalDate date) {
-      era(date, product, date(date, product, text));
-    } else if (cell instanceof LocalDateTime time) {
-      era(time.toLocalDate(), product, timestamp(time, product, text));
-    } else if (cell instanceof OffsetDateTime time) {
-      timestamp(time.toLocalDateTime(), product, text);
-      era(time.toLocalDate(), product, text.append(product == Product.MYSQL ? "" : "+00:00"));
-    } else if (cell instanceof byte[] bytes) {
-      text.append(
-          product == Product.POSTGRES
-              ? "\\x" + HexFormat.of().formatHex(bytes)
-              : HexFormat.of().withPrefix("\\x").formatHex(bytes));
-    } else {
-      text.append(cell);
+    switch (cell) {
+      case Long number -> text.append(number.longValue());
+      case Double number -> text.append(number.doubleValue());
+      case BigDecimal number -> text.append(number.toPlainString());
+      case LocalDate date -> era(date, product, date(date, product, text));
+      case LocalDateTime time -> era(time.toLocalDate(), product, timestamp(time, product, text));
+      case OffsetDateTime time -> {
+        timestamp(time.toLocalDateTime(), product, text);
+        era(time.toLocalDate(), product, text.append(product == Product.MYSQL ? "" : "+00:00"));
+      }
+      case byte[] bytes ->
+          text.append(
+              product == Product.POSTGRES
+                  ? "\\x" + HexFormat.of().formatHex(bytes)
+                  : HexFormat.of().withPrefix("\\x").formatHex(bytes));
+      default -> text.append(cell);
     }
   }
 

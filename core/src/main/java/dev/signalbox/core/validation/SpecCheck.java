@@ -290,7 +290,7 @@ public final class SpecCheck {
     require(
         EarlyVariables.mayBeImage(container.image()),
         ".container.image",
-        quote(container.image()) + " is not the name of an image, such as python:3.13");
+        quote(container.image()) + " is not the name of an image, such as python:3.15");
     atMost(".container.entrypoint", container.entrypoint().size(), Bounds.ARGV_MAX);
     container
         .entrypoint()

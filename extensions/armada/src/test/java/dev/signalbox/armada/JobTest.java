@@ -8,6 +8,7 @@ import dev.signalbox.api.armada.JobFailedEvent;
 import dev.signalbox.api.armada.JobState;
 import dev.signalbox.api.jobservice.JobServiceResponse.State;
 import dev.signalbox.armada.scripted.Events;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -75,7 +76,7 @@ final class JobTest {
   @ParameterizedTest
   @MethodSource("stories")
   void replayingEventsGivesTheSameState(JobState state, State coarse, List<EventMessage> events) {
-    Job twice = after(Stream.concat(events.stream(), events.stream()).toList());
+    Job twice = after(Collections.nCopies(2, events).stream().flatMap(List::stream).toList());
     assertThat(twice.state()).isEqualTo(state);
     assertThat(twice.coarse()).isEqualTo(coarse);
   }

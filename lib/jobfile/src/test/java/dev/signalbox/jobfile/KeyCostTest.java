@@ -87,7 +87,8 @@ class KeyCostTest {
 
   private static void assertConstant(IntToLongFunction bytes) {
     // The first round also loads the classes.
-    long few = Math.min(bytes.applyAsLong(100), bytes.applyAsLong(100));
+    long first = bytes.applyAsLong(100);
+    long few = Math.min(first, bytes.applyAsLong(100));
     assertThat(bytes.applyAsLong(1_500)).isLessThan(3 * few);
   }
 

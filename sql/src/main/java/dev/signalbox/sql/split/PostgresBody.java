@@ -23,12 +23,11 @@ final class PostgresBody implements Body {
   @Override
   public void token(String word) {
     words++;
-    if (creates == Creates.UNKNOWN) {
-      creates = creates(word);
-    } else if (creates == Creates.ROUTINE) {
-      depth += inRoutine(word);
-    } else if (creates == Creates.RULE || creates == Creates.COPY) {
-      depth += word.equals("(") ? 1 : word.equals(")") ? -1 : 0;
+    switch (creates) {
+      case UNKNOWN -> creates = creates(word);
+      case ROUTINE -> depth += inRoutine(word);
+      case RULE, COPY -> depth += word.equals("(") ? 1 : word.equals(")") ? -1 : 0;
+      default -> {}
     }
     if (creates == Creates.COPY && depth == 0 && last.equals("FROM") && word.equals("STDIN")) {
       takesData = true;

@@ -18,8 +18,8 @@ public final class ContainerKeys {
       TABLE
           .key(
               "image",
-              Type.text("text", EarlyVariables::mayBeImage, "an image name, such as python:3.13"),
-              "The image, such as `python:3.13`.")
+              Type.text("text", EarlyVariables::mayBeImage, "an image name, such as python:3.15"),
+              "The image, such as `python:3.15`.")
           .required()
           .from(Container::image);
   private static final Key<Container, Container.Pull> PULL =

@@ -522,7 +522,7 @@ public final class TaskKeys {
           .key(
               "container",
               anyOf(STRING, ContainerKeys.TABLE.type()),
-              "Runs the command, script or SQL in a [container](../guides/containers.md): an image such as `python:3.13`, or a [map](#container).")
+              "Runs the command, script or SQL in a [container](../guides/containers.md): an image such as `python:3.15`, or a [map](#container).")
           .from(task -> ContainerKeys.write(task.container()));
 
   static final Key<TaskSpec, String> POD_TEMPLATE = ResourceKeys.podTemplate(TABLE);

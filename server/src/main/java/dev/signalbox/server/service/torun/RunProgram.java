@@ -88,7 +88,7 @@ record RunProgram(
     }
     if (!Container.isImage(run.image().text())) {
       throw rejected(
-          Quoting.quote(run.image().text()) + " is not an image name, such as python:3.13", offset);
+          Quoting.quote(run.image().text()) + " is not an image name, such as python:3.15", offset);
     }
     Set<String> seen = new HashSet<>();
     for (Expression.Name table : run.tables()) {

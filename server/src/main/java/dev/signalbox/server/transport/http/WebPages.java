@@ -28,12 +28,13 @@ final class WebPages {
   private static final Map<String, String> MEDIA_TYPES =
       Map.of(
           "js", "text/javascript; charset=utf-8",
+          "mjs", "text/javascript; charset=utf-8",
           "css", "text/css; charset=utf-8",
           "yaml", "text/plain; charset=utf-8",
           "svg", "image/svg+xml");
   private static final String IMPORT_MAP =
       """
-      {"imports":{"preact":"@lib/preact.module.js","preact/hooks":"@lib/hooks.module.js",\
+      {"imports":{"preact":"@lib/preact.mjs","preact/hooks":"@lib/hooks.mjs",\
       "htm":"@lib/htm.module.js"}}\
       """;
 

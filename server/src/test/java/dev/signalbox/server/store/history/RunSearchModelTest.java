@@ -318,7 +318,8 @@ class RunSearchModelTest {
             rarely() ? pick(NAMES) : "",
             rarely() ? pick(SEARCHES) : ""),
         rarely()
-            ? EnumSet.of(pick(List.of(RunState.values())), pick(List.of(RunState.values())))
+            ? EnumSet.copyOf(
+                Stream.generate(() -> pick(List.of(RunState.values()))).limit(2).toList())
             : Set.of(),
         rarely() ? Set.of(pick(List.of(Cause.values()))) : RunFilter.WITHOUT_SESSIONS,
         rarely() ? "queue1" : "",

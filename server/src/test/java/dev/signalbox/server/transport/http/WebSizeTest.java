@@ -20,10 +20,10 @@ final class WebSizeTest {
     List<String> scripts =
         files
             .names()
-            .filter(name -> name.endsWith(".js") && index.contains("ASSETS/" + name))
+            .filter(name -> name.matches(".*\\.m?js") && index.contains("ASSETS/" + name))
             .toList();
 
-    assertThat(scripts).contains("main.js", "lib/preact.module.js");
+    assertThat(scripts).contains("main.js", "lib/preact.mjs");
     assertThat(scripts.stream().mapToInt(name -> files.gzip(name).length).sum())
         .as("gzipped bytes of %s", scripts)
         .isLessThanOrEqualTo(SCRIPT_BYTES_MAX);

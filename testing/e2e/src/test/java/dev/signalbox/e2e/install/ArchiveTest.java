@@ -147,7 +147,7 @@ class ArchiveTest {
         """
         ui=http://$(sed -n 2p data/server.address)/ui
         curl -fsS $ui/ | tee page
-        curl -fsS "$ui/$(grep -om 1 'assets/[^"]*/preact.module.js' page)"
+        curl -fsS "$ui/$(grep -om 1 'assets/[^"]*/preact.mjs' page)"
         """;
     assertThat(machine.run(script).orThrow()).contains("<title>", "export{");
   }
