@@ -13,6 +13,8 @@ from collections.abc import Iterable
 from pathlib import Path
 from typing import Any
 
+from . import rejects
+
 NAME_CHARS_MAX = 100
 WARNED = "w"
 """Suffix for the fingerprint of a node that warned, so a retry that reuses it keeps the warning."""
@@ -157,7 +159,10 @@ class Nodes:
         return copies
 
     def has_succeeded(self, key: str, done: set[str]) -> bool:
-        return not done.isdisjoint((self.fingerprints[key], self.fingerprints[key] + WARNED))
+        """A test that has warned has not succeeded in a strict task."""
+        may_warn = key.startswith("model.") or not rejects("dbt.test-warned")
+        mark = self.fingerprints[key]
+        return mark in done or (may_warn and mark + WARNED in done)
 
 
 def is_source(key: str) -> bool:

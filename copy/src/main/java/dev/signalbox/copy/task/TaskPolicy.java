@@ -26,6 +26,7 @@ import dev.signalbox.sql.split.SqlToken;
 import dev.signalbox.sql.split.TableReferences;
 import java.io.IOException;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -127,12 +128,16 @@ final class TaskPolicy implements LoadPolicy {
             context.cancellation(),
             sql -> content.map(rows -> shadowed(session, sql, table, rows)).orElse(sql));
     TreeMap<String, String> failed = new TreeMap<>();
+    List<String> warned = new ArrayList<>();
     for (int i = 0; i < checks.size(); i++) {
       Check check = checks.get(i);
       if (applies(session, check, table)) {
         long count = count(session, runner, check);
         runner.explain(check, count);
-        if (check.problem(count).isPresent()) {
+        Optional<String> problem = check.problem(count);
+        if (problem.isPresent() && check.warning()) {
+          warned.add(WarningCode.CHECK_WARNED.prefix() + check.describe(problem.get()));
+        } else if (problem.isPresent()) {
           failed.put(Check.COUNT_OUTPUT + i, Long.toString(count));
         }
       }
@@ -140,6 +145,7 @@ final class TaskPolicy implements LoadPolicy {
     if (!failed.isEmpty()) {
       throw new ChecksFailed(failed);
     }
+    session.requireNoWarning(warned);
   }
 
   private static long count(Session session, CheckRunner runner, Check check)

@@ -62,6 +62,11 @@ public record Check(
     };
   }
 
+  /** The problem, with the table and this check's name. */
+  public String describe(String problem) {
+    return table + ", " + name + ": " + problem;
+  }
+
   /** The SQL program that runs these checks. It uses only what all supported databases have. */
   static String program(List<Check> checks) {
     StringBuilder sql = new StringBuilder();

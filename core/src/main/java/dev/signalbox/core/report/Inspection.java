@@ -67,10 +67,7 @@ public record Inspection(
       }
       Optional<String> problem =
           count.isPresent() ? check.problem(count.get()) : Optional.of("it has returned no count");
-      problem.ifPresent(
-          text ->
-              (check.warning() ? warnings : errors)
-                  .add(check.table() + ", " + check.name() + ": " + text));
+      problem.ifPresent(text -> (check.warning() ? warnings : errors).add(check.describe(text)));
       Observation.Status failure =
           check.warning() ? Observation.Status.WARNING : Observation.Status.FAILED;
       boolean countsAll =

@@ -212,13 +212,17 @@ final class OrderRunner {
       StatementRunner.Ended end = retry.run(statement, statements.subList(0, done));
       output.write(end.frame());
       Optional<Failure> failure = end.failure();
+      boolean last = statement.number() == statements.size();
       if (failure.isPresent()) {
         // Flush the results first, because the error on stderr refers to them.
         output.flush();
         warnOfBatches(text, database.dialect());
-        boolean last = statement.number() == statements.size();
         String after = last ? "" : "\nThe statements after it did not run.";
         terminal.line(FailureReport.ofStatement(text, statement, failure.get()) + after);
+      }
+      // A copy reports its warnings when it finishes.
+      boolean copies = copy != null && last;
+      if ((!copies && reportFatalWarnings()) || failure.isPresent()) {
         return false;
       }
     }

@@ -5,8 +5,10 @@ import dev.signalbox.copy.db.Replacement;
 import dev.signalbox.copy.db.Session;
 import dev.signalbox.copy.db.Session.Product;
 import dev.signalbox.copy.db.TableName;
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.sql.child.ExtendedSql;
 import dev.signalbox.sql.extended.Expression.Name;
+import dev.signalbox.sql.extended.ExtendedException;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -138,6 +140,10 @@ public final class Tables {
         replacement.excludeWriters();
         new ReplacementGuard(context, session, name, target)
             .admit(replacement.stagingTable(), training);
+      }
+      if (context.log().failsTask(List.of())) {
+        throw new ExtendedException(
+            ErrorCode.TASK_WARNING, "the job is strict, so " + name.text() + " was not stored");
       }
       replacement.commit();
       return rows;

@@ -5,6 +5,8 @@ import dev.signalbox.core.job.Check;
 import dev.signalbox.core.job.CheckedTasks;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.warning.Strictness;
+import dev.signalbox.core.warning.WarningCode;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +20,9 @@ import java.util.stream.Stream;
 final class EarlyChecks {
   private EarlyChecks() {}
 
-  static List<TaskSpec> addTo(List<TaskSpec> tasks) {
+  static List<TaskSpec> addTo(List<TaskSpec> tasks, Strictness strictness) {
+    boolean warningsFail =
+        strictness.violation(List.of(WarningCode.CHECK_WARNED.of(""))).isPresent();
     Map<String, TaskSpec> checkers = new HashMap<>();
     tasks.stream()
         .filter(CheckedTasks::isChecker)
@@ -28,7 +32,9 @@ final class EarlyChecks {
             task -> {
               TaskSpec checker =
                   checkers.get(task.listLoop().isEmpty() ? task.name() : task.listLoop());
-              return checker != null && writesWholeTable(task, tasks) ? with(task, checker) : task;
+              return checker != null && writesWholeTable(task, tasks)
+                  ? with(task, checker, warningsFail)
+                  : task;
             })
         .toList();
   }
@@ -53,7 +59,7 @@ final class EarlyChecks {
     return task.action() instanceof Action.Copy copy ? copy.target().targetTable() : "";
   }
 
-  private static TaskSpec with(TaskSpec task, TaskSpec checker) {
+  private static TaskSpec with(TaskSpec task, TaskSpec checker, boolean warningsFail) {
     // A check that reads the copy's own outputs must wait for them. Outputs that a check reads as
     // SQL variables are passed only to the task of checks.
     String ownOutputs = "tasks." + CheckedTasks.checkedName(checker) + ".";
@@ -62,7 +68,7 @@ final class EarlyChecks {
                 && task.action() instanceof Action.Copy copy
                 && all.datasource().equals(copy.target().datasource()))
             ? all.checks().stream()
-                .filter(check -> !check.warning())
+                .filter(check -> warningsFail || !check.warning())
                 .filter(
                     check ->
                         Stream.of(ownOutputs, "'tasks.").noneMatch(check.countQuery()::contains))

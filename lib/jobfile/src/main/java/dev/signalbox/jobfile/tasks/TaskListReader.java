@@ -75,7 +75,7 @@ public final class TaskListReader {
     if (problems.isEmpty()) {
       List<Parameter> declared = params.declaredFor(tasks);
       tasks =
-          TaskExpressions.enable(EarlyChecks.addTo(tasks)).stream()
+          TaskExpressions.enable(EarlyChecks.addTo(tasks, JobKeys.STRICT.get(job))).stream()
               .map(task -> StrictReferences.withTypes(task, declared))
               .map(task -> task.with(TaskOption.JOB_AT_MOST, atMost))
               .toList();

@@ -10,7 +10,9 @@ import dev.signalbox.e2e.support.TestServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -62,6 +64,26 @@ class RecoveryCommandsTest {
 
   private String read(String file) throws IOException {
     return Files.readString(temp.resolve(file));
+  }
+
+  @Test
+  void onlyUnresolvedFailuresAreRetried() throws Exception {
+    write("shops", "{version: 2, params: {shop: a}, script: 'test -e %s/open'}".formatted(temp));
+    ok("job apply shops.yaml");
+    Map<String, String> runs = new TreeMap<>();
+    for (String shop : List.of("dismissed", "repaired", "left")) {
+      assertThat(cli("run shops -p shop=" + shop).exitCode()).isOne();
+      runs.put(shop, get("shops").getId());
+    }
+    Files.createFile(temp.resolve("open"));
+    ok("dismiss " + runs.get("dismissed"));
+    ok("run shops -p shop=repaired");
+
+    assertThat(ok("retry --failed --unresolved --name shops"))
+        .hasLineCount(1)
+        .contains(" retries " + runs.get("left") + " ");
+    awaitState("shops", "SUCCEEDED");
+    assertThat(ok("list --unresolved --name shops")).isEqualTo("no runs\n");
   }
 
   @Test

@@ -14,6 +14,8 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("slow")
 class WarningsTest {
@@ -75,29 +77,35 @@ class WarningsTest {
     }
   }
 
-  @Test
-  void aStrictCopyStopsBeforeItsCommit() throws Exception {
+  @ParameterizedTest
+  @CsvSource({
+    "1, 'error,unavailable', copy.no-shared-column",
+    "2, 'id;amount,1;5,1;9', check.warned"
+  })
+  void aStrictCopyStopsBeforeItsCommit(int version, String lines, String code) throws Exception {
     Path orders = Files.writeString(temp.resolve("orders.csv"), "id,amount\n1,5\n2,6\n");
     Path job =
         Files.writeString(
             temp.resolve("daily.yaml"),
             """
+            version: %2$d
             strict: true
             retries: 2
             sql: SELECT * FROM read_csv('%1$s/orders.csv', header = true)
             into: {datasource: 'duckdb:%1$s/db', table: t, mode: replace}
+            checks: {t: [{unique: id, severity: warning}]}
             """
-                .formatted(temp));
+                .formatted(temp, version));
     try (TestServer server = TestServer.embedded(temp.resolve("data"))) {
       ClusterClient cli = ClusterClient.of(server);
       cli.succeeds("run", job.toString());
-      Files.writeString(orders, "error\nunavailable\n");
+      Files.writeString(orders, lines.replace(',', '\n'));
       cli.fails("run", job.toString());
 
       var run = server.api().get(GetRequest.newBuilder().setRun("r2").build());
-      assertThat(run.getMessage()).contains("SB-TASK-420", "copy.no-shared-column");
+      assertThat(run.getMessage()).contains("SB-TASK-420", code);
       assertThat(run.getTasks(0).getAttemptsList()).hasSize(1);
-      assertThat(run.getWarningCodesList()).contains("copy.no-shared-column");
+      assertThat(run.getWarningCodesList()).contains(code);
       assertThat(
               cli.succeeds(
                   "sql",
@@ -106,6 +114,33 @@ class WarningsTest {
                   "-e",
                   "SELECT 'sum ' || sum(amount) FROM t"))
           .contains("sum 11");
+    }
+  }
+
+  @Test
+  void aStrictProgramStoresNoModelThatHasWarned() throws Exception {
+    String database = "duckdb:" + temp + "/db";
+    Path job =
+        Files.writeString(
+            temp.resolve("train.yaml"),
+            """
+            strict: true
+            datasource: '%s'
+            sql: |
+              SELECT hash(i) %% 7 AS x, hash(i, i) %% 1000 / 10 AS y FROM range(200) t(i)
+              TO TRAIN xgboost.gbtree WITH objective = "reg:squarederror", eta = 1.0,
+                validation.select = "SELECT hash(i) %% 7 AS x, 500.5 + i %% 2 AS y FROM range(50) t(i)"
+              LABEL y INTO noise;
+              CREATE TABLE later AS SELECT 1;
+            """
+                .formatted(database));
+    try (TestServer server = TestServer.embedded(temp.resolve("data"))) {
+      ClusterClient cli = ClusterClient.of(server);
+      cli.fails("run", job.toString());
+
+      assertThat(cli.succeeds("status", "r1")).contains("SB-TASK-420", "ml.validation");
+      assertThat(cli.succeeds("sql", "--datasource", database, "-e", "SHOW ALL TABLES"))
+          .doesNotContain("noise", "later");
     }
   }
 }

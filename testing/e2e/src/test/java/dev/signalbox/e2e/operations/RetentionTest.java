@@ -13,6 +13,7 @@ import dev.signalbox.e2e.support.Client;
 import dev.signalbox.e2e.support.ClusterClient;
 import dev.signalbox.e2e.support.Launcher;
 import dev.signalbox.e2e.support.LiveFiles;
+import dev.signalbox.e2e.support.Scraped;
 import dev.signalbox.e2e.support.TestServer;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -138,6 +139,27 @@ class RetentionTest {
       cli.succeeds("dismiss", "r1");
       Await.until("the consumer has run", () -> Files.exists(reported));
     }
+  }
+
+  @Test
+  void aFailureWithoutADatasetExpiresWithItsRun() throws Exception {
+    Path job = Files.writeString(temp.resolve("mail.yaml"), "{version: 2, command: ['false']}");
+    try (TestServer server = TestServer.embedded(temp.resolve("data"), "--retention", "3s")) {
+      ClusterClient cli = ClusterClient.of(server);
+      cli.succeeds("job", "apply", job.toString());
+      Await.until(
+          "a failure is counted",
+          () -> {
+            cli.fails("run", "mail");
+            return unresolvedFailures(server) > 0;
+          });
+      Await.until("it has expired", () -> unresolvedFailures(server) == 0);
+      assertThat(cli.succeeds("list")).isEqualTo("no runs\n");
+    }
+  }
+
+  private static double unresolvedFailures(TestServer server) throws Exception {
+    return Scraped.of(server).sum("signalbox_unresolved_failures");
   }
 
   @Test

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.signalbox.api.v1.Task;
 import dev.signalbox.e2e.support.Await;
 import dev.signalbox.e2e.support.TestServer;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -75,23 +74,24 @@ class DbtCommandsTest {
 
   @Test
   void aStrictTaskBuildsNothingIfASelectorMatchesNothing() throws Exception {
-    apply("shop", "select: a tpyo", "", "");
-    // The wrapper stands for the worker, which sets the variable for a strict task.
-    Path python = project.directory().resolve("bin/python3");
-    project.write(
-        "bin/python3",
-        "#!/bin/sh\nSIGNALBOX_STRICT=true,other exec %s/bin/python3 \"$@\""
-            .formatted(Project.dbtEnvironment()));
-    assertThat(python.toFile().setExecutable(true)).isTrue();
-    project.write(
-        "shop.yaml",
-        Files.readString(project.directory().resolve("shop.yaml"))
-            .replace("PATH: '", "PATH: '" + python.getParent() + ":"));
-    project.cli().succeeds("job", "apply", "shop.yaml");
+    apply("shop", "select: a tpyo", "", "strict: true");
     project.cli().fails("run", "shop");
     assertThat(Project.task(project.latest("shop"), "m").getMessage())
-        .contains("does not accept dbt.empty-selector: no node matches tpyo");
+        .contains("dbt.empty-selector: no node matches tpyo");
     assertThat(executed("shop")).isEmpty();
+  }
+
+  @Test
+  void theRetryOfAStrictTaskRunsATestThatHasWarned() throws Exception {
+    sql("create table odd as select 1 as n");
+    project.write("dbt/tests/none_odd.sql", "{{ config(severity='warn') }} from odd");
+    apply("shop", "", "", "strict: true");
+    project.cli().fails("run", "shop");
+    assertThat(project.latest("shop").getMessage()).contains("SB-TASK-420", "dbt.test-warned");
+
+    sql("delete from odd");
+    project.cli().succeeds("retry", "shop", "--failed");
+    assertThat(executed("shop")).containsExactly("m.none_odd");
   }
 
   @Test
