@@ -216,7 +216,7 @@ def test_failure_to_connect_has_its_sql_state(client):
 
 def test_cancelled_run_gives_no_table(client):
     run = client.submit_sql(
-        "SELECT 1; SELECT count(*) FROM range(1000000000000) r(i) WHERE i % 7 = 9"
+        "SELECT 1; SELECT count(*) FROM range(1000000000000) r(i) WHERE i % 7 = 3"
     )
     rows = run.rows(statement=1)
     assert next(rows) == (1,)
