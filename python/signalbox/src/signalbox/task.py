@@ -200,12 +200,12 @@ def send(event: str, id: str | int, fields: Mapping[str, object] | None = None) 
 def warn(text: str, code: str = "custom") -> None:
     """Adds a warning to the run's result, if this task succeeds.
 
-    `code` has lower-case letters, digits and hyphens. This needs Signalbox 0.7.0 on the worker.
+    `code` has lower-case letters, digits, "-" and "_". This needs Signalbox 0.7.0 on the worker.
     A strict task that does not accept the code exits here, with the exit code 1.
     """
-    if not re.fullmatch(r"[a-z][a-z0-9-]{0,63}", code):
+    if not re.fullmatch(r"[a-z][a-z0-9_-]{0,63}", code):
         raise TaskError(
-            f'"{code}" is not a warning code; use lower-case letters, digits and hyphens'
+            f'"{code}" is not a warning code; use lower-case letters, digits, "-" and "_"'
         )
     _append(_line("signalbox_warning", f"{code}: {text}", typed=True))
     strict, *accepted = os.environ.get("SIGNALBOX_STRICT", "").split(",")

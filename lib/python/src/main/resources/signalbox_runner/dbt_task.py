@@ -136,6 +136,7 @@ class _Invocation:
         if self.connection:
             self.manifest.metadata.env[SCHEMA] = self.connection["schema"]
         dbt_warnings.check_variables(self.options.get("empty", "").split(), self.manifest, project)
+        dbt_warnings.check_conditions(self.vars, self.manifest)
         if self.command == "run-operation":
             return self._operate(state)
         try:

@@ -47,12 +47,24 @@ def check_variables(empty: Iterable[str], manifest: Any, project: dict[str, Any]
     scopes = [defaults, *(each for each in defaults.values() if isinstance(each, dict))]
     for name in empty:
         call = re.compile(rf"""\bvar\(\s*['"]{re.escape(name)}['"]\s*,(?!{_EMPTY_DEFAULT})""")
-        if (
-            any(scope.get(name) for scope in scopes)
-            or any(call.search(getattr(each, "raw_code", "")) for each in manifest.nodes.values())
-            or any(call.search(each.macro_sql) for each in manifest.macros.values())
-        ):
+        if any(scope.get(name) for scope in scopes) or _contains(manifest, call):
             warn("dbt.empty-variable", f"the variable {name} is empty, instead of dbt's default")
+
+
+def check_conditions(variables: dict[str, Any], manifest: Any) -> None:
+    """Warns of each variable that is the text "false", if a condition tests it directly."""
+    for name, value in variables.items():
+        call = rf"""var\(\s*['"]{re.escape(name)}['"][^()]*\)"""
+        test = rf"\b(if|elif|not|and|or)\s+{call}\s*(-?%}}|(and|or|else)\b)"
+        is_false = isinstance(value, str) and value.lower() == "false"
+        if is_false and _contains(manifest, re.compile(test)):
+            warn("dbt.false-text", f'the variable {name} is the text "{value}", which is true')
+
+
+def _contains(manifest: Any, code: re.Pattern[str]) -> bool:
+    nodes = (getattr(each, "raw_code", "") for each in manifest.nodes.values())
+    macros = (each.macro_sql for each in manifest.macros.values())
+    return any(map(code.search, (*nodes, *macros)))
 
 
 def report_nodes(warnings: dict[str, str], nodes: Nodes) -> None:

@@ -250,7 +250,7 @@ final class Planner {
         ? WarningCode.RELEASE_CHANGED_RESULT.prefix()
             + JobRules.warning("column " + text + ", where release 0.4 dropped it")
             + "."
-        : (marked ? WarningCode.COPY_MISSING_COLUMN.prefix() + "column " : "Column ") + text + ".";
+        : (marked ? Evolution.missingColumn(spec) : "Column ") + text + ".";
   }
 
   private static Optional<TargetColumn> column(ExistingTable table, SourceColumn column) {

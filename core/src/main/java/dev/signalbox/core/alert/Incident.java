@@ -30,6 +30,9 @@ public record Incident(
   /** Precedes the id of a token that needs replacement, as the name of a component. */
   public static final String TOKEN = "token ";
 
+  /** Ends the detail of a recovery that no run has caused. */
+  public static final String DISMISSED = "was dismissed";
+
   public Incident(
       AlertEvent event, String job, long run, long timeMs, String detail, String server) {
     this(event, job, run, timeMs, detail, server, JobMetadata.NONE, "", Unresolved.NONE);

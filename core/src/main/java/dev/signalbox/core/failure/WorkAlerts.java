@@ -77,7 +77,11 @@ public final class WorkAlerts {
               .with(describe(run), unresolved()));
       return;
     }
-    long leftMs = Math.min(0, before.toldMs() - clockMs) + Failing.REMINDER_INTERVAL_MS;
+    // Whoever has retried a run may not be watching it.
+    long leftMs =
+        run.submission().cause() == Cause.RETRY
+            ? 0
+            : Math.min(0, before.toldMs() - clockMs) + Failing.REMINDER_INTERVAL_MS;
     int untold = before.untold() + (isNew ? 1 : 0);
     var now =
         new Failing(

@@ -4,6 +4,7 @@ import dev.signalbox.core.expression.References;
 import dev.signalbox.core.expression.ValueNames;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.ActionCodec;
+import dev.signalbox.core.job.CopySpec;
 import dev.signalbox.core.job.DatasetKind;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskOption;
@@ -36,6 +37,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -55,11 +57,18 @@ public record Work(
     boolean partial,
     Purpose purpose,
     Effects effects) {
+  /** Errs toward a match, which only keeps a failure unresolved. */
+  private static final Pattern TIME =
+      Pattern.compile("(?i)window[_.]|tick(?![a-z])|run[_.](date|time|logical)");
+
   /** The category of a run. Only a run of the same kind can make up for a failed one. */
   public enum Kind {
     REGISTERED,
     AD_HOC,
-    /** A job whose datasets are cumulative or snapshots, so that any later run does its work. */
+    /**
+     * A job that follows its state, or writes cumulative datasets or snapshots, so that any later
+     * run does its work.
+     */
     CATCHING_UP,
     /** A git sync. Each run applies the latest commit, regardless of its scheduled time. */
     SYNC,
@@ -213,7 +222,23 @@ public record Work(
             .map(task -> task.get(TaskOption.DATASET_KIND))
             .filter(kind -> kind != DatasetKind.UNSET)
             .toList();
-    return !kinds.isEmpty() && kinds.stream().allMatch(DatasetKind::catchesUp);
+    return kinds.isEmpty() ? followsState(job) : kinds.stream().allMatch(DatasetKind::catchesUp);
+  }
+
+  /** Whether stored state, such as a watermark or a watcher's list, selects all of the work. */
+  private static boolean followsState(JobSpec job) {
+    return job.allTasks().stream().anyMatch(task -> !task.get(TaskOption.STATE).isEmpty())
+        && job.allTasks().stream().noneMatch(Work::mayReadTime);
+  }
+
+  private static boolean mayReadTime(TaskSpec task) {
+    return task.action() instanceof Action.JobCall
+        || !task.get(TaskOption.DATASETS).produces().isEmpty()
+        || (task.action() instanceof Action.Copy copy
+            && copy.target().mode() == CopySpec.Mode.WINDOW)
+        || !task.files().sqlFile().isEmpty()
+        || Stream.concat(task.texts().stream(), task.action().code().stream())
+            .anyMatch(text -> TIME.matcher(text).find());
   }
 
   private static boolean mayReadUpdates(TaskSpec task) {

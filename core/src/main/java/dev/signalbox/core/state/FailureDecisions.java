@@ -1,5 +1,6 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.alert.Incident;
 import dev.signalbox.core.dataset.DatasetsChanged;
 import dev.signalbox.core.dataset.Hold;
 import dev.signalbox.core.failure.Failure;
@@ -127,7 +128,7 @@ record FailureDecisions(Step<State> step) {
           .toList()
           .forEach(hold -> DatasetsChanged.remove(step, hold));
     }
-    new WorkAlerts(step, failure.job()).resolved(failure, "was dismissed");
+    new WorkAlerts(step, failure.job()).resolved(failure, Incident.DISMISSED);
   }
 
   void expired(List<Long> runs) {

@@ -16,6 +16,9 @@ public final class SecretOutput {
   /** Starts the name of such a secret. No stored secret's name can contain it. */
   public static final String NAME = "@r";
 
+  /** The setting of a SQL process with the values that it must mask, as a JSON list. */
+  public static final String SETTING = "SIGNALBOX_SECRET_OUTPUTS";
+
   /** No task can write an output with a NUL. */
   private static final String PENDING = "\0";
 

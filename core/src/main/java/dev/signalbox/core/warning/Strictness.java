@@ -69,8 +69,8 @@ public record Strictness(List<String> words) {
 
   public static String error(Warning warning) {
     return ErrorCode.TASK_WARNING.message(
-        "the job is strict, and does not accept the warning %s: %s"
-            .formatted(warning.code(), warning.text()));
+        "the job is strict, and its \"accept\" does not list the warning %s: %s"
+            .formatted(warning.code(), warning.text().replaceFirst("\\.$", "")));
   }
 
   @Override

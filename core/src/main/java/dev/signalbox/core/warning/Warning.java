@@ -27,7 +27,7 @@ public record Warning(String code, String task, String text, int more) {
   private static final int LISTED_MAX = 50;
 
   private static final Pattern CODED =
-      Pattern.compile("([a-z][a-z0-9.-]{0,63}): (.+)", Pattern.DOTALL);
+      Pattern.compile("([a-z][a-z0-9._-]{0,63}): (.+)", Pattern.DOTALL);
 
   /** Parses the value of {@link #OUTPUT}. */
   public static Warning ofOutput(String value) {
@@ -40,7 +40,7 @@ public record Warning(String code, String task, String text, int more) {
 
   /** Whether Signalbox has this code, or a task may choose it. */
   public static boolean isCode(String text) {
-    return text.matches("[a-z][a-z0-9-]{0,63}") || WarningCode.find(text).isPresent();
+    return text.matches("[a-z][a-z0-9_-]{0,63}") || WarningCode.find(text).isPresent();
   }
 
   /** The line that raises this warning from a task's outputs file. */

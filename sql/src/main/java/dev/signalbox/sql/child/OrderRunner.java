@@ -3,6 +3,7 @@ package dev.signalbox.sql.child;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Check;
 import dev.signalbox.core.job.JobOrigin;
+import dev.signalbox.core.warning.Warning;
 import dev.signalbox.core.warning.WarningCode;
 import dev.signalbox.rows.sql.OriginWarning;
 import dev.signalbox.rows.sql.SqlBindings;
@@ -99,6 +100,9 @@ final class OrderRunner {
   void finishCopy() throws RejectedException, InterruptedException, IOException {
     output.flush();
     try {
+      if (hasFatalOwnWarning()) {
+        throw new RejectedException(ErrorCode.TASK_WARNING, "the warning has stopped the copy");
+      }
       taskOutputs.replace(Objects.requireNonNull(copy).finish(taskOutputs.values()));
     } catch (RejectedException e) {
       reportFatalWarnings();
@@ -107,9 +111,14 @@ final class OrderRunner {
     taskOutputs.write(terminal.takeWarnings());
   }
 
+  private boolean hasFatalOwnWarning() {
+    String text = taskOutputs.values().getOrDefault(Warning.OUTPUT, "");
+    return !text.isEmpty() && terminal.rejects(Warning.ofOutput(text));
+  }
+
   /** Returns whether a warning fails the task. The run then gets the warnings, but no outputs. */
   private boolean reportFatalWarnings() throws RejectedException {
-    boolean fails = terminal.failsTask(List.of());
+    boolean fails = hasFatalOwnWarning() || terminal.failsTask(List.of());
     if (fails) {
       taskOutputs.replace(Map.of());
       taskOutputs.write(terminal.takeWarnings());
@@ -212,16 +221,11 @@ final class OrderRunner {
       StatementRunner.Ended end = retry.run(statement, statements.subList(0, done));
       output.write(end.frame());
       Optional<Failure> failure = end.failure();
-      boolean last = statement.number() == statements.size();
       if (failure.isPresent()) {
-        // Flush the results first, because the error on stderr refers to them.
-        output.flush();
-        warnOfBatches(text, database.dialect());
-        String after = last ? "" : "\nThe statements after it did not run.";
-        terminal.line(FailureReport.ofStatement(text, statement, failure.get()) + after);
+        report(text, statement, failure.get(), database.dialect());
       }
       // A copy reports its warnings when it finishes.
-      boolean copies = copy != null && last;
+      boolean copies = copy != null && statement.number() == statements.size();
       if ((!copies && reportFatalWarnings()) || failure.isPresent()) {
         return false;
       }
@@ -231,6 +235,16 @@ final class OrderRunner {
       finish(database);
     }
     return whole;
+  }
+
+  private void report(String text, Statement statement, Failure failure, Dialect dialect)
+      throws IOException {
+    // Flush the results first, because the error on stderr refers to them.
+    output.flush();
+    warnOfBatches(text, dialect);
+    boolean last = statement.number() == split(dialect).statements().size();
+    String after = last ? "" : "\nThe statements after it did not run.";
+    terminal.line(FailureReport.ofStatement(text, statement, failure) + after);
   }
 
   private void finish(Database database) throws RejectedException, SQLException, IOException {

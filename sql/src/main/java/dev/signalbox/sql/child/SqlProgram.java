@@ -6,6 +6,8 @@ import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.CopySpec;
 import dev.signalbox.core.job.Datasource;
 import dev.signalbox.core.job.JobOrigin;
+import dev.signalbox.core.text.JsonArray;
+import dev.signalbox.core.value.SecretOutput;
 import dev.signalbox.core.warning.Strictness;
 import dev.signalbox.rows.sql.CheckList;
 import dev.signalbox.rows.sql.CopyOrder;
@@ -210,6 +212,10 @@ public final class SqlProgram {
     settings.putAll(connection);
     Source source = Source.of(order, settings);
     terminal.secrets().replace(source.secrets());
+    terminal
+        .secrets()
+        .addOutputs(
+            JsonArray.items(connection.getOrDefault(SecretOutput.SETTING, "[]")).orElseThrow());
     try (FrameOutput output =
         new FrameOutput(frames, Long.getLong("signalbox.sql.output", Long.MAX_VALUE))) {
       if (columnBatches) {

@@ -13,6 +13,7 @@ import dev.signalbox.sql.database.Failure;
 import dev.signalbox.sql.database.LimitExceeded;
 import dev.signalbox.sql.database.ReadOnlyException;
 import dev.signalbox.sql.database.Rows;
+import dev.signalbox.sql.database.Secrets;
 import dev.signalbox.sql.database.StderrLog;
 import dev.signalbox.sql.extended.ExtendedException;
 import dev.signalbox.sql.split.Statement;
@@ -204,12 +205,21 @@ final class StatementRunner {
 
   private long copyRows(Statement statement, Rows rows) throws SQLException, IOException {
     List<Column> columns = rows.columns();
-    Frame.Head head = new Frame.Head(statement.number(), columns);
+    Secrets secrets = terminal.secrets();
+    Frame.Head head =
+        new Frame.Head(
+            statement.number(),
+            columns.stream()
+                .map(
+                    each ->
+                        new Column(secrets.maskResult(each.name()), each.type(), each.logical()))
+                .toList());
     if (FrameCodec.toBytes(head).length > FrameCodec.FRAME_BYTES_MAX) {
       throw LimitExceeded.ofColumns(columns.size());
     }
     List<OutputColumn> outputs = taskOutputs.columns(columns, statement.body().text());
-    if (outputs.isEmpty() && output.takesBatch()) {
+    boolean unchanged = outputs.isEmpty() && !secrets.masksResults();
+    if (unchanged && output.takesBatch()) {
       try (DuckDbChunks chunks = DuckDbChunks.of(rows).orElse(null)) {
         if (chunks != null) {
           return copyChunks(head, chunks);
@@ -223,8 +233,12 @@ final class StatementRunner {
     long count = 0;
     for (; more; more = rows.next()) {
       count++;
-      if (!outputs.isEmpty() || !output.rowFrom(rows)) {
-        copyRow(rows.values(), count, columns);
+      if (!unchanged || !output.rowFrom(rows)) {
+        List<Value> row = rows.values();
+        copyRow(
+            secrets.masksResults() ? row.stream().map(secrets::maskResult).toList() : row,
+            count,
+            head.columns());
         if (!outputs.isEmpty()) {
           List<Value> stored = rows.storedValues();
           outputs.forEach(column -> column.add(stored));

@@ -79,6 +79,15 @@ public final class StderrLog {
     return strictness.violation(List.copyOf(warnings)).isPresent();
   }
 
+  /** Whether the program's own warning fails the task. If so, it is among {@link #takeWarnings}. */
+  public boolean rejects(Warning own) {
+    boolean fails = strictness.violation(List.of(own)).isPresent();
+    if (fails) {
+      warnings.add(own);
+    }
+    return fails;
+  }
+
   /** The warnings since the last call. */
   public List<Warning> takeWarnings() {
     List<Warning> all = List.copyOf(warnings);

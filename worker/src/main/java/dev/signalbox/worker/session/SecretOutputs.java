@@ -1,5 +1,6 @@
 package dev.signalbox.worker.session;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.run.AttemptState;
@@ -10,6 +11,7 @@ import dev.signalbox.core.value.SecretOutput;
 import dev.signalbox.core.value.TypedValue;
 import dev.signalbox.core.value.ValueType;
 import dev.signalbox.core.value.Values;
+import dev.signalbox.core.warning.WarningCode;
 import dev.signalbox.worker.engine.process.ValuesReader;
 import dev.signalbox.worker.output.HeldLog;
 import dev.signalbox.worker.output.Mask;
@@ -86,7 +88,7 @@ record SecretOutputs(WorkerPort.Held attempt, WorkerContext.OutputFiles files) {
     List<String> secrets = valuesIn(outcome);
     Outcome masked =
         outcome
-            .withMessage(Mask.hideInMessage(outcome.message(), secrets))
+            .withMessage(Mask.hideInMessage(withoutLine(outcome.message()), secrets))
             .withWarnings(
                 outcome.warnings().stream()
                     .map(each -> each.withText(Mask.hide(each.text(), secrets)))
@@ -110,7 +112,24 @@ record SecretOutputs(WorkerPort.Held attempt, WorkerContext.OutputFiles files) {
                       new TypedValue(
                           SecretOutput.Pending.of(namespace, value).text(), ValueType.TEXT)));
     }
+    for (String name : names(attempt)) {
+      int bytes = Bounds.bytes(outcome.values().text(name).orElse(""));
+      if (bytes > 0 && bytes < Bounds.MASKED_BYTES_MIN) {
+        masked =
+            masked.withWarning(
+                WarningCode.SECRET_SHORT.of(
+                    "the output \"" + name + "\" is too short to be masked"));
+      }
+    }
     return masked.with(outputs.build());
+  }
+
+  /** The message about an invalid line of outputs quotes it, and it may be part of a secret. */
+  private static String withoutLine(String message) {
+    return ErrorCode.TASK_OUTPUTS_INVALID.isCodeOf(message)
+        ? message.replaceFirst(
+            "(?s)\".*\" (is not NAME:?=\\w+)$", "a line $1; write several lines as NAME:=JSON")
+        : message;
   }
 
   /** A missing output may be a misspelled name, so the others are not stored either. */

@@ -19,8 +19,10 @@ import dev.signalbox.core.job.VariableReferences;
 import dev.signalbox.core.run.CopyIds;
 import dev.signalbox.core.run.OutputPlan;
 import dev.signalbox.core.run.RunReport;
+import dev.signalbox.core.text.JsonArray;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.core.validation.Engines;
+import dev.signalbox.core.value.SecretOutput;
 import dev.signalbox.core.warning.Strictness;
 import dev.signalbox.rows.sql.CheckList;
 import dev.signalbox.rows.sql.CopyOrder;
@@ -201,7 +203,8 @@ record TaskSource(Held attempt, TaskSecrets secrets) {
     }
     if (!getsUrl()) {
       return runnable.withSource(
-          withCopy(withChecks(withStrictness(withOrigin(login)), task), order, connections));
+          withCopy(
+              withChecks(withHidden(withStrictness(withOrigin(login))), task), order, connections));
     }
     String url = url(login, task.workdir());
     if (isToRun()) {
@@ -227,6 +230,14 @@ record TaskSource(Held attempt, TaskSecrets secrets) {
     String words = attempt.environment().get(Strictness.VARIABLE);
     return (words != null && task().action() instanceof Action.Database)
         ? login.withOption(Strictness.VARIABLE, words)
+        : login;
+  }
+
+  /** The supervisor masks only the log, so the SQL process must mask its results. */
+  private SourceLogin withHidden(SourceLogin login) {
+    List<String> values = new SecretInputs(secrets).masked();
+    return (!values.isEmpty() && task().action() instanceof Action.Database)
+        ? login.withOption(SecretOutput.SETTING, JsonArray.of(values))
         : login;
   }
 

@@ -227,8 +227,9 @@ final class AlertText {
       boolean due = incident.event() == AlertEvent.FAILURE;
       return incident.component() + (due ? "" : " no longer") + " needs replacement";
     }
+    String progress = incident.detail().endsWith(Incident.DISMISSED) ? ": " : " runs again, but ";
     return incident.isPartialRecovery()
-        ? name(incident) + " runs again, but " + describe(incident.unresolved())
+        ? name(incident) + progress + describe(incident.unresolved())
         : name(incident) + " " + words(incident.event());
   }
 

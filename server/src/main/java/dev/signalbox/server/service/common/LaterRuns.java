@@ -11,11 +11,13 @@ import dev.signalbox.core.retry.Work;
 import dev.signalbox.core.run.Cause;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.state.State;
 import dev.signalbox.server.raft.replica.RunHistory;
 import dev.signalbox.server.raft.search.NameFilter;
 import dev.signalbox.server.raft.search.RunFilter;
 import dev.signalbox.server.raft.search.TimeRange;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +28,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * Finds a job's runs after a given run, to plan a retry or to tell whether a later run has made up
@@ -80,6 +83,23 @@ public final class LaterRuns {
         .filter(other -> currentName.apply(other.spec().name()).equals(job))
         .filter(other -> other.submission().tickMs().equals(run.submission().tickMs()))
         .toList();
+  }
+
+  /** The last successful run for the same key that a later file or time has started. */
+  public Optional<RunId> newerSuccess(Run run) {
+    Work own = Work.of(run);
+    RunId first = own.family().stream().min(Comparator.naturalOrder()).orElse(run.id());
+    return Stream.of(Cause.MANUAL, Cause.SCHEDULE, Cause.DATASET)
+        .flatMap(cause -> list(run.spec().name(), cause).tailSet(first, false).stream())
+        .sorted(Comparator.reverseOrder())
+        .filter(
+            id ->
+                find(id)
+                    .filter(other -> other.state() == RunState.SUCCEEDED)
+                    .filter(other -> other.purpose().key() == own.purpose().key())
+                    .filter(other -> other.purpose().tickMs() >= own.purpose().tickMs())
+                    .isPresent())
+        .findFirst();
   }
 
   private NavigableSet<RunId> list(String job, Cause cause) {

@@ -202,6 +202,7 @@ final class Retries {
         selections
             .plan(whole, family(isWhole() ? List.of(before) : chain()), selection(), owner)
             .withWarnings(WarningCode.RETRY_REPEATED_WORK, repairWarning());
+    planned = registered.isEmpty() ? planned : OlderData.addWarning(planned, before, later);
     if (isWhole()) {
       JobSpec known =
           options.getLatest() || !before.submission().origin().hasWholeJob() ? job : before.spec();

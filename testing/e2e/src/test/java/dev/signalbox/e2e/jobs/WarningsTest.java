@@ -3,14 +3,18 @@ package dev.signalbox.e2e.jobs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import com.sun.net.httpserver.HttpServer;
 import dev.signalbox.api.v1.GetRequest;
 import dev.signalbox.api.v1.RunWarning;
 import dev.signalbox.e2e.support.ClusterClient;
 import dev.signalbox.e2e.support.Scraped;
 import dev.signalbox.e2e.support.TestServer;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -141,6 +145,85 @@ class WarningsTest {
       assertThat(cli.succeeds("status", "r1")).contains("SB-TASK-420", "ml.validation");
       assertThat(cli.succeeds("sql", "--datasource", database, "-e", "SHOW ALL TABLES"))
           .doesNotContain("noise", "later");
+    }
+  }
+
+  @Test
+  void aStrictJobSendsAndCommitsNothingThatHasWarned() throws Exception {
+    String database = "duckdb:" + temp + "/db";
+    AtomicInteger requests = new AtomicInteger();
+    HttpServer chat =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    chat.createContext(
+        "/",
+        exchange -> {
+          requests.incrementAndGet();
+          exchange.sendResponseHeaders(200, -1);
+          exchange.close();
+        });
+    chat.start();
+    Path job =
+        Files.writeString(
+            temp.resolve("odd.yaml"),
+            """
+            version: 2
+            strict: true
+            tasks:
+              long: {script: 'echo "text=$(seq -s " " 2000)" >>"$SIGNALBOX_VALUES"'}
+              send: {needs: long, notify: {via: chat, text: "${tasks.long.text}"}}
+              copy:
+                sql: |
+                  SELECT 1 AS n, 'few_rows: one' AS "values.signalbox_warning"
+                into: {datasource: '%s', table: committed, mode: append}
+            """
+                .formatted(database));
+    Path url =
+        Files.writeString(temp.resolve("url"), "http://127.0.0.1:" + chat.getAddress().getPort());
+    try (TestServer server = TestServer.embedded(temp.resolve("data"))) {
+      ClusterClient cli = ClusterClient.of(server);
+      cli.succeeds("secret", "set", "url", "--from-file", url.toString());
+      cli.succeeds("connection", "set", "chat", "--kind", "slack", "--secret", "url=url");
+      cli.fails("run", job.toString());
+
+      assertThat(warnings(server, "r1"))
+          .extracting(RunWarning::getCode)
+          .containsExactlyInAnyOrder("notify.shortened", "few_rows");
+      assertThat(requests).hasValue(0);
+      assertThat(cli.succeeds("sql", "--datasource", database, "-e", "SHOW ALL TABLES"))
+          .doesNotContain("committed");
+    } finally {
+      chat.stop(0);
+    }
+  }
+
+  @Test
+  void jsonMayLackAFieldButAnOldFileMayNotReplaceANewOne() throws Exception {
+    Path inbox = Files.createDirectory(temp.resolve("inbox"));
+    Files.writeString(inbox.resolve("sun.json"), "[{\"id\": 0, \"note\": \"a\"}]");
+    Files.writeString(inbox.resolve("tue.json"), "[{\"id\": 2}]");
+    Path job =
+        Files.writeString(
+            temp.resolve("stock.yaml"),
+            """
+            version: 2
+            strict: true
+            params: {file: sun.json}
+            tasks:
+              all: {load: "inbox:${params.file}", into: {table: days, mode: merge, key: id}}
+              last: {load: "inbox:${params.file}", into: {table: stock, mode: replace}}
+            """);
+    try (TestServer server = TestServer.embedded(temp.resolve("data"))) {
+      ClusterClient cli = ClusterClient.of(server);
+      cli.succeeds("connection", "set", "inbox", inbox.toString(), "settle=0s");
+      cli.succeeds("job", "apply", job.toString());
+      cli.succeeds("run", "stock");
+      cli.fails("run", "stock", "-p", "file=mon.json");
+      cli.succeeds("run", "stock", "-p", "file=tue.json");
+      Files.writeString(inbox.resolve("mon.json"), "[{\"id\": 1}]");
+
+      cli.fails("retry", "r2", "--failed");
+      assertThat(cli.succeeds("status", "r4")).contains("retry.older-data", "than r3 has loaded");
+      assertThat(cli.succeeds("sql", "-e", "SELECT 'day ' || id FROM stock")).contains("day 2");
     }
   }
 }

@@ -66,6 +66,8 @@ class DbtCommandsTest {
     String optional = "params: {p: {required: false}}";
     assertThat(warningsOf("select: a d", "params: {few: '${params.p}', region: ''}", optional))
         .isEmpty();
+    assertThat(warningsOf("select: a d", "params: {few: '${params.p}'}", "params: {p: 'false'}"))
+        .containsExactly("dbt.false-text");
     assertThat(warningsOf("select: a+ d tpyo", "params: {region: '${params.p}'}", optional))
         .containsExactly("dbt.empty-variable", "dbt.empty-selector", "dbt.test-warned");
     assertThat(project.latest("shop").getWarningsList())

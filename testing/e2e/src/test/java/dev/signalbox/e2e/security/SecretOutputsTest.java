@@ -46,6 +46,19 @@ class SecretOutputsTest {
               needs: login
               secret-outputs: reversed
               sql: SELECT reverse(${tasks.login.token}) AS "values.reversed"
+            shown:
+              needs: login
+              optional: true
+              sql: |
+                SELECT md5(${tasks.login.token}), [${tasks.login.token}], {a: ${tasks.login.token}};
+                SELECT cast(${tasks.login.token} AS int);
+            lines:
+              optional: true
+              secret-outputs: key
+              script: printf 'key=a\\n%%s\\n' "$(cat token)" >>"$SIGNALBOX_VALUES"
+            pin:
+              secret-outputs: pin
+              script: echo pin=4815 >>"$SIGNALBOX_VALUES"
             call:
               needs: [login, query]
               params: {header: "Bearer ${tasks.login.token}"}
@@ -67,7 +80,11 @@ class SecretOutputsTest {
       assertThat(Files.readAllLines(temp.resolve("seen")))
           .containsExactly("Bearer " + TOKEN, "Bearer " + TOKEN);
       assertThat(cli.succeeds("logs", "r1")).contains("got ***", "Bearer ***");
-      assertThat(cli.succeeds("status", "r1")).contains("token=***").doesNotContain("sealed:");
+      assertThat(cli.succeeds("status", "r1"))
+          .contains("token=***", "secret.short", "a line is not NAME=VALUE")
+          .doesNotContain("sealed:");
+      cli.fails("run", job, "--task", "call", "--from", "r1");
+      assertThat(Files.readAllLines(temp.resolve("seen"))).hasSize(2);
     }
     try (Stream<Path> files = Files.walk(temp.resolve("data"))) {
       for (Path file : files.filter(Files::isRegularFile).toList()) {

@@ -77,7 +77,8 @@ public final class ProcessEngine extends SupervisedEngine {
         .removeIf(
             name ->
                 !order.secretFiles().contains(name)
-                    && !name.matches("SIGNALBOX_(JOB|RUN|RUN_URL|PARAM_file|PARAM_file_version)"));
+                    && !name.matches(
+                        "SIGNALBOX_(JOB|RUN|RUN_URL|STRICT|PARAM_file|PARAM_file_version)"));
     variables.put(
         TaskContext.OUTPUTS_VARIABLE,
         place
