@@ -52,10 +52,12 @@ def check_variables(empty: Iterable[str], manifest: Any, project: dict[str, Any]
 
 
 def check_conditions(variables: dict[str, Any], manifest: Any) -> None:
-    """Warns of each variable that is the text "false", if a condition tests it directly."""
+    """Warns of each variable that is the text "false", if a condition tests it."""
     for name, value in variables.items():
         call = rf"""var\(\s*['"]{re.escape(name)}['"][^()]*\)"""
-        test = rf"\b(if|elif|not|and|or)\s+{call}\s*(-?%}}|(and|or|else)\b)"
+        before, after = r"\b(?:if|elif|not|and|or)\s+", r"\s*(?:-?%}|(?:and|or|else)\b)"
+        assigned = rf"\bset\s+(\w+)\s*=\s*{call}\s*-?%}}.*{before}\1"
+        test = f"(?s)(?:{assigned}|{before}{call}){after}"
         is_false = isinstance(value, str) and value.lower() == "false"
         if is_false and _contains(manifest, re.compile(test)):
             warn("dbt.false-text", f'the variable {name} is the text "{value}", which is true')

@@ -98,10 +98,7 @@ public record TaskSecrets(
     if (!run.spec().tasks().hasSecretOutputs()) {
       return found;
     }
-    List<RunId> earlier =
-        run.submission().origin().retried() == null
-            ? List.of()
-            : RunMetadata.of(run).carryover().runs();
+    List<RunId> earlier = RunMetadata.of(run).carryover().runs();
     run.inputs(task).encoded().values().stream()
         .flatMap(text -> SecretOutput.in(text).stream())
         .filter(

@@ -66,6 +66,11 @@ final class OldReadiness {
     }
 
     @Override
+    public boolean warnsOfOlderData() {
+      return false;
+    }
+
+    @Override
     public boolean skipsInboxesAtQuota() {
       return false;
     }

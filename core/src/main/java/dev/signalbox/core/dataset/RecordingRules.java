@@ -26,6 +26,11 @@ public class RecordingRules {
     return true;
   }
 
+  /** Whether a run warns if it replaces a table that has a later window. */
+  public boolean warnsOfOlderData() {
+    return true;
+  }
+
   /** Whether a deleted job keeps its runs, and jobs remember their {@link FormerInputs}. */
   public boolean tracksFormerInputs() {
     return true;

@@ -139,7 +139,9 @@ public final class Failures {
     if (failure.status() == Failure.Status.PASSED) {
       all.add(new Slot(job, Index.PASSED, 0, 0, run));
     }
-    if (!own.isNamed() || own.kind() == Work.Kind.CATCHING_UP) {
+    if (!own.isNamed()
+        || own.kind() == Work.Kind.CATCHING_UP
+        || own.kind() == Work.Kind.NEWEST_FILE) {
       all.add(new Slot(job, Index.INPUTS, own.key(), own.inputs(), run));
       return all;
     }

@@ -126,6 +126,9 @@ public record Repair(
     if (then.kind() == Work.Kind.SYNC) {
       return true;
     }
+    if (then.kind() == Work.Kind.NEWEST_FILE) {
+      return now.inputs() == then.inputs() && later.first().value() > failed.id().value();
+    }
     if (then.kind() == Work.Kind.CATCHING_UP) {
       return now.inputs() == then.inputs() && (now.tickMs() < 0 || now.tickMs() >= then.tickMs());
     }

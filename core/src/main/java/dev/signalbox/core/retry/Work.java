@@ -6,6 +6,7 @@ import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.ActionCodec;
 import dev.signalbox.core.job.CopySpec;
 import dev.signalbox.core.job.DatasetKind;
+import dev.signalbox.core.job.FinalTables;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
@@ -31,6 +32,7 @@ import dev.signalbox.core.value.Values;
 import java.time.ZoneOffset;
 import java.util.ArrayDeque;
 import java.util.BitSet;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
@@ -73,7 +75,9 @@ public record Work(
     /** A git sync. Each run applies the latest commit, regardless of its scheduled time. */
     SYNC,
     /** An ad hoc SQL program or a session, whose failure needs no repair. */
-    QUERY
+    QUERY,
+    /** A job that replaces its tables with each new file, so that a later file does its work. */
+    NEWEST_FILE
   }
 
   /**
@@ -145,6 +149,14 @@ public record Work(
     }
   }
 
+  /** The run with which its tree of retries began. */
+  public RunId first() {
+    return Stream.of(Stream.of(id), Stream.ofNullable(retried), family.stream())
+        .flatMap(each -> each)
+        .min(Comparator.naturalOrder())
+        .orElseThrow();
+  }
+
   public static Work of(Run run) {
     Origin origin = run.submission().origin();
     return new Work(
@@ -183,12 +195,10 @@ public record Work(
         && run.spec().tasks().stream().anyMatch(Work::mayReadUpdates)) {
       inputs.put(" updates", updates.json());
     }
-    Kind kind =
-        GitSync.isJob(job)
-            ? Kind.SYNC
-            : origin.version() == 0
-                ? Kind.AD_HOC
-                : catchesUp(job) ? Kind.CATCHING_UP : Kind.REGISTERED;
+    Kind kind = kindOf(submission);
+    if (kind == Kind.NEWEST_FILE) {
+      inputs.keySet().removeAll(List.of("file", "file_name"));
+    }
     boolean query =
         submission.cause() == Cause.SESSION || (single && first instanceof Action.Database);
     return new Purpose(
@@ -200,6 +210,20 @@ public record Work(
         key.isEmpty() ? 0 : Bases.hashOf(Map.of("", key)),
         params,
         Bases.hashOf(inputs));
+  }
+
+  private static Kind kindOf(Submission run) {
+    if (GitSync.isJob(run.spec())) {
+      return Kind.SYNC;
+    }
+    if (run.origin().version() == 0) {
+      return Kind.AD_HOC;
+    }
+    if (run.values().has(ValueNames.FILE_VERSION)
+        && !FinalTables.of(run.spec()).writers().isEmpty()) {
+      return Kind.NEWEST_FILE;
+    }
+    return catchesUp(run.spec()) ? Kind.CATCHING_UP : Kind.REGISTERED;
   }
 
   /** The run's parameters without its time, its key and its job's defaults. */

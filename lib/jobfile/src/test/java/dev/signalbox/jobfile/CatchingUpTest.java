@@ -9,8 +9,12 @@ import dev.signalbox.core.registry.AlertEvent;
 import dev.signalbox.core.retry.RetryPlanner.Selection;
 import dev.signalbox.core.run.Cause;
 import dev.signalbox.core.run.Origin;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.run.Submission;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -20,10 +24,14 @@ class CatchingUpTest {
   private final JobDriver jobs = new JobDriver();
 
   private void runDay(int day, int exitCode) {
+    runDay(day, exitCode, Cause.SCHEDULE);
+  }
+
+  private void runDay(int day, int exitCode, Cause cause) {
     var spec = jobs.state.jobs().get("job").orElseThrow().spec();
     jobs.submit(
         new Submission(
-            spec, DatasetDriver.day(day).params(), 0, 0, Cause.SCHEDULE, "", Origin.ofVersion(1)));
+            spec, DatasetDriver.day(day).params(), 0, 0, cause, "", Origin.ofVersion(1)));
     jobs.exit("job", exitCode);
   }
 
@@ -45,6 +53,47 @@ class CatchingUpTest {
     runDay(12, 0);
 
     assertThat(jobs.state.failures().count("job")).isEqualTo(unresolved);
+  }
+
+  private void deliver(String file, int exitCode) {
+    var spec = jobs.state.jobs().get("job").orElseThrow().spec();
+    var params = Map.of("file", file, "file_version", "seen:" + file);
+    jobs.submit(new Submission(spec, params, 0, 0, Cause.MANUAL, "", Origin.ofVersion(1)));
+    jobs.exit("load", exitCode);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+      {table: t, mode: replace}                 |                                  | 1
+      {table: t, mode: replace}                 | add: {needs: load, sql: x}       | 3
+      {table: '${params.file}', mode: replace}  |                                  | 3
+      {table: t, mode: merge, key: id}          |                                  | 3
+      """)
+  void onlyTheNewestFileCountsIfItReplacesTheResult(String into, String later, int unresolved) {
+    jobs.register(
+        "{version: 2, name: job, params: {file: a.csv, file_version: ''}, tasks: {load: {load: '${params.file}', into: %s}, %s}}"
+            .formatted(into, Objects.toString(later, "")));
+    List.of("1.csv", "2.csv", "3.csv").forEach(file -> deliver(file, 1));
+    assertThat(jobs.state.failures().count("job")).isEqualTo(unresolved);
+
+    Run first = jobs.ended().getFirst();
+    jobs.retry(first, first.submission().spec(), Selection.UNFINISHED, Map.of());
+    jobs.succeed("load");
+    assertThat(jobs.state.failures().of(3)).isPresent();
+  }
+
+  @Test
+  void aRunForAnEarlierDayWarnsThatItReplacesALaterOne() {
+    jobs.register(
+        "{version: 2, name: job, schedule: '0 0 1 1 *', load: 'in:${run.date}.csv', into: {table: t, mode: replace}, produces: t}");
+    runDay(11, 0);
+    for (int day : List.of(11, 12, 10)) {
+      runDay(day, 0, Cause.MANUAL);
+      assertThat(RunMetadata.warnings(jobs.run())).hasSize(day == 10 ? 1 : 0);
+    }
   }
 
   @Test

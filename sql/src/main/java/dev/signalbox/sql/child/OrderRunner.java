@@ -101,7 +101,7 @@ final class OrderRunner {
     output.flush();
     try {
       if (hasFatalOwnWarning()) {
-        throw new RejectedException(ErrorCode.TASK_WARNING, "the warning has stopped the copy");
+        throw new RejectedException(ErrorCode.COPY_FAILED, "the warning has stopped the copy");
       }
       taskOutputs.replace(Objects.requireNonNull(copy).finish(taskOutputs.values()));
     } catch (RejectedException e) {

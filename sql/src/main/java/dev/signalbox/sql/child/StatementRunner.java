@@ -31,9 +31,6 @@ final class StatementRunner {
   /** The message of DuckDB's driver when rows do not fit into the JVM's heap. */
   private static final String HEAP_IS_FULL = "Java heap space";
 
-  /** The SQLSTATE class for a transaction rollback. */
-  private static final String TRANSACTION_ENDED = "40";
-
   private final Database database;
   private final FrameOutput output;
   private final StderrLog terminal;
@@ -137,37 +134,14 @@ final class StatementRunner {
 
   private Failure failure(SQLException error, Statement statement) {
     if (statement.kind() != Statement.Kind.EXTENDED) {
-      return failure(error, statement.body().text(), statement.kind() == Statement.Kind.QUERY);
+      return failure(error, statement.body().text());
     }
     String sql = FailedSql.of(error).orElse("");
-    return Objects.requireNonNull(extended).locate(failure(error, sql, false), sql, statement);
+    return Objects.requireNonNull(extended).locate(failure(error, sql), sql, statement);
   }
 
-  private Failure failure(SQLException error, String body, boolean query) {
-    String diagnostic = database.diagnosticPrefix(error);
-    Optional<Failure> reason =
-        diagnostic.isEmpty() || cancellation.cancelled() || !query
-            ? Optional.empty()
-            : reason(diagnostic + body);
-    return reason.orElseGet(() -> database.failure(error, body)).without(terminal.secrets());
-  }
-
-  /** Runs a diagnostic query and returns its error, if any. */
-  private Optional<Failure> reason(String diagnostic) {
-    try (java.sql.Statement run = database.statement(diagnostic)) {
-      cancellation.started(() -> database.cancel(run));
-      try {
-        run.execute(diagnostic);
-      } finally {
-        cancellation.ended();
-      }
-      return Optional.empty();
-    } catch (SQLException e) {
-      Failure reason = database.failure(e, diagnostic);
-      // Ignore "transaction aborted" errors, which hide the original cause.
-      return Optional.of(reason.withoutFirstLine())
-          .filter(failure -> !failure.sqlState().startsWith(TRANSACTION_ENDED));
-    }
+  private Failure failure(SQLException error, String body) {
+    return database.failure(error, body).without(terminal.secrets());
   }
 
   static long execute(

@@ -63,14 +63,6 @@ public sealed interface Database extends AutoCloseable permits DuckDb, JdbcDatab
     return statement.getLargeUpdateCount();
   }
 
-  /**
-   * A line to prepend to a failed query, so that rerunning it reveals the real error without side
-   * effects. Empty if the error already has the cause.
-   */
-  default String diagnosticPrefix(SQLException error) {
-    return "";
-  }
-
   /** Cancels a statement on another thread. Does nothing if it is not running. */
   default void cancel(Statement running) throws SQLException {
     running.cancel();

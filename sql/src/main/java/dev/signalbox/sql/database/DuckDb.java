@@ -12,18 +12,11 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.DateTimeException;
 import java.util.LinkedHashMap;
-import java.util.Locale;
 import java.util.Map;
-import java.util.regex.Pattern;
 import org.duckdb.DuckDBConnection;
 
 /** DuckDB, in this process. */
 public final class DuckDb implements Database {
-  /** A query estimated at more rows than this always streams. See {@link #chooseStreaming}. */
-  private static final long SMALL_PLAN_ROWS = 1_000_000;
-
-  private static final Pattern ESTIMATE = Pattern.compile("\"Estimated Cardinality\": \"(\\d+)");
-
   private final Instance instance;
   private final DuckDBConnection connection;
 
@@ -32,20 +25,6 @@ public final class DuckDb implements Database {
 
   private int unfinished;
   private boolean resting;
-
-  /** Whether a transaction was started to diagnose a failed statement. */
-  private boolean diagnosing;
-
-  /** Whether the program has ever begun a transaction. */
-  private boolean transactional;
-
-  /** Whether the program mentions nextval, so that repeating a query could change a sequence. */
-  private boolean usesSequences;
-
-  /** Whether the open transaction is a read-only one, begun to retry a failed statement. */
-  private boolean retrying;
-
-  private boolean streaming = true;
 
   /** The DuckDB instance in which a database is open. */
   interface Instance {
@@ -132,11 +111,6 @@ public final class DuckDb implements Database {
     if (verb.equals("CREATE")) {
       body = DuckDbCompatibility.withOldColumnTypes(body, this);
     }
-    transactional |= verb.equals("BEGIN") || verb.equals("START");
-    usesSequences |= body.toLowerCase(Locale.ROOT).contains("nextval");
-    if ((transactional || usesSequences) && DuckDbStatements.looksLikeQuery(statement)) {
-      chooseStreaming(body);
-    }
     if (!execute(run, body)) {
       // Earlier Signalbox releases report no count for CREATE TABLE AS.
       return verb.equals("CREATE") ? -1 : changed(run);
@@ -169,29 +143,6 @@ public final class DuckDb implements Database {
     }
   }
 
-  /**
-   * Decides whether to stream a query's result. When streaming, the driver loses the message of an
-   * error before the first row, and {@link #diagnosticPrefix} recovers it by rerunning the query. A
-   * rerun is impossible in a transaction or with sequences, so then only large queries stream.
-   */
-  private void chooseStreaming(String query) throws SQLException {
-    boolean wanted = (!usesSequences && !inTransaction()) || !hasSmallPlan(query);
-    if (wanted != streaming) {
-      DuckDbEngine.execute(connection, "set session jdbc_stream_results = " + wanted);
-      streaming = wanted;
-    }
-  }
-
-  private boolean hasSmallPlan(String query) throws SQLException {
-    return inspect("explain (format json) " + query).values().stream()
-        .anyMatch(
-            plan ->
-                ESTIMATE
-                    .matcher(plan)
-                    .results()
-                    .allMatch(rows -> Double.parseDouble(rows.group(1)) <= SMALL_PLAN_ROWS));
-  }
-
   /** The first two columns of an EXPLAIN or DESCRIBE. Empty if the inspected query is invalid. */
   Map<String, String> inspect(String sql) throws SQLException {
     try (Statement ask = connection.createStatement();
@@ -210,38 +161,8 @@ public final class DuckDb implements Database {
   }
 
   @Override
-  public void control(String sql) throws SQLException {
-    Database.super.control(sql);
-    retrying = sql.endsWith("read only");
-  }
-
-  /**
-   * If the driver lost a streamed query's error message, returns a prefix that reruns the query
-   * under EXPLAIN ANALYZE to recover it. The rerun uses a read-only transaction, so it cannot
-   * write.
-   */
-  @Override
-  public String diagnosticPrefix(SQLException error) {
-    String repeat = "begin transaction read only; explain analyze\n";
-    if (retrying && DuckDbErrors.isBadResult(error)) {
-      return "rollback; " + repeat;
-    }
-    diagnosing = DuckDbErrors.isBadResult(error) && !inTransaction();
-    return diagnosing ? repeat : "";
-  }
-
-  @Override
   public void succeeded() {
     unfinished--;
-  }
-
-  @Override
-  public void failed() throws SQLException {
-    boolean open = diagnosing && inTransaction();
-    diagnosing = false;
-    if (open) {
-      DuckDbEngine.execute(connection, "rollback");
-    }
   }
 
   @Override

@@ -8,12 +8,6 @@ import java.util.regex.Pattern;
 
 /** Parses DuckDB's error messages, which mark the position with a caret and have no SQLSTATE. */
 final class DuckDbErrors {
-  private static final String BAD_RESULT = "Invalid Input Error: Invalid result set";
-
-  private static final String BAD_RESULT_MESSAGE =
-      "the query failed, and DuckDB's driver does not report the cause;"
-          + " to see it, run the query with CREATE TEMP TABLE … AS";
-
   private static final Pattern MISSING_EXTENSION =
       Pattern.compile(
           "(?:Failed to (?:download|install local) extension|Extension(?= \"[^\"]+\" not found))"
@@ -64,15 +58,7 @@ final class DuckDbErrors {
     return !String.valueOf(error.getMessage()).matches("(?s)(Parser|Binder|Catalog) Error.*");
   }
 
-  /** Whether the driver has lost the message of a streamed query's error. */
-  static boolean isBadResult(SQLException error) {
-    return BAD_RESULT.equals(error.getMessage());
-  }
-
   static Failure failure(SQLException error, String body) {
-    if (isBadResult(error)) {
-      return Failure.withoutPlace(BAD_RESULT_MESSAGE, "58000");
-    }
     String message = DuckDbText.repaired(String.valueOf(error.getMessage()));
 
     String state = sqlState(error, message);

@@ -16,11 +16,6 @@ public record Failure(String message, String sqlState, int line, int column) {
     return new Failure(message, sqlState, line, offset - lineStart);
   }
 
-  /** Adjusts the position for a body whose first line is removed. */
-  public Failure withoutFirstLine() {
-    return new Failure(message, sqlState, Math.max(0, line - 1), column);
-  }
-
   public Failure without(Secrets secrets) {
     return new Failure(secrets.mask(message), sqlState, line, column);
   }

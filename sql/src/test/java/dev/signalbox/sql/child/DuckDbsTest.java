@@ -167,7 +167,7 @@ class DuckDbsTest {
             .isInstanceOf(SQLException.class)
             .extracting(e -> database.failure((SQLException) e, query).message())
             .asString()
-            .containsAnyOf("Could not convert", "does not report the cause");
+            .contains("Could not convert");
       }
     }
   }

@@ -85,14 +85,14 @@ class SqlProgramTest {
   }
 
   @Test
-  void aFetchErrorReportsItsCauseUnlessTheQueryHasSideEffects() throws Exception {
+  void aFetchErrorReportsItsCause() throws Exception {
     Setup setup = Setup.in(dir);
     String fails = "select %s,\ncase when i = 900 then error('boom') end from range(9000000) t(i)";
     assertThat(setup.run("create sequence s").exitCode()).isZero();
 
     assertThat(setup.run(fails.formatted("1")).stderr()).contains("Invalid Input Error: boom");
     assertThat(setup.run(fails.formatted("nextval('s')")).stderr())
-        .contains("does not report the cause");
+        .contains("Invalid Input Error: boom");
   }
 
   @Test
@@ -302,10 +302,10 @@ class SqlProgramTest {
   }
 
   @Test
-  void inATransactionAnErrorHasItsMessageOrTellsHowToSeeIt() throws Exception {
+  void inATransactionAnErrorHasItsMessage() throws Exception {
     String program = "begin; create table t as select 'x' as x; select x::int from t, range(%d)";
 
     assertThat(handsOn(program.formatted(10))).contains("Could not convert string 'x'");
-    assertThat(handsOn(program.formatted(9_000_000))).contains("CREATE TEMP TABLE");
+    assertThat(handsOn(program.formatted(9_000_000))).contains("Could not convert string 'x'");
   }
 }

@@ -140,6 +140,11 @@ record SecretOutputs(WorkerPort.Held attempt, WorkerContext.OutputFiles files) {
         return Optional.of(
             "\"secret-outputs\" names \"%s\", but the task has not written it".formatted(name));
       }
+      if (isWrapped(text, outcome.values())) {
+        return Optional.of(
+            "the secret output \"%s\" continues on another line; encode it with base64 -w0"
+                .formatted(name));
+      }
       if (Bounds.bytes(text) > SecretOutput.BYTES_MAX || !ResultFiles.in(text).isEmpty()) {
         return Optional.of(
             "the secret output \"%s\" is a table, or has more than %d bytes"
@@ -154,5 +159,13 @@ record SecretOutputs(WorkerPort.Held attempt, WorkerContext.OutputFiles files) {
             each ->
                 "the output \"%s\" contains a secret output; add it to \"secret-outputs\""
                     .formatted(each.getKey()));
+  }
+
+  /** The padding of wrapped Base64 makes its last line look like an output. */
+  private static boolean isWrapped(String text, Values all) {
+    return text.matches("[A-Za-z0-9+/]{64}|[A-Za-z0-9+/]{76}")
+        && all.texts().entrySet().stream()
+            .map(each -> each.getKey() + "=" + each.getValue())
+            .anyMatch(line -> line.length() % 4 == 0 && line.matches("[A-Za-z0-9]+==?"));
   }
 }

@@ -102,8 +102,7 @@ public final class RetryCommand extends ClientCommand {
 
   @Option(
       names = "--unresolved",
-      description =
-          "With filters, leave out the runs that were dismissed, or cancelled without harm.")
+      description = "With filters, take only the unresolved failures of registered jobs.")
   private boolean unresolved;
 
   @Mixin private RunFilters filters = new RunFilters();
@@ -139,7 +138,7 @@ public final class RetryCommand extends ClientCommand {
         known.stream()
             .filter(old -> ENDED_BADLY.contains(old.getState()) && !retried.contains(old.getId()))
             .filter(old -> old.getRepairedBy().isEmpty() && old.getSupersededBy().isEmpty())
-            .filter(old -> old.getUnresolved() || !unresolved)
+            .filter(old -> (old.getUnresolved() && old.getJobVersion() > 0) || !unresolved)
             .toList();
     if (ended.isEmpty()) {
       context.terminal().printErr("no failed runs match the filters\n");

@@ -54,7 +54,7 @@ public record LimitNotes(DatasetFacts state, long fromMs) {
         .filter(each -> each.untilMs() == 0 || each.untilMs() > fromMs)
         .map(Forgotten::describe)
         .forEach(notes::add);
-    if (ofJob) {
+    if (ofJob && !hasMergedFailures(name)) {
       state
           .failures()
           .passed(name)
@@ -64,6 +64,15 @@ public record LimitNotes(DatasetFacts state, long fromMs) {
           .ifPresent(notes::add);
     }
     return notes;
+  }
+
+  /** Consumers still wait for those, although their own records have ended. */
+  private boolean hasMergedFailures(String job) {
+    return Stream.concat(Stream.of(job), state.lineage().outputsOf(job).stream())
+        .flatMap(
+            name -> state.datasets().holds().merged(FullName.namespace(name), name, "").limit(1))
+        .findAny()
+        .isPresent();
   }
 
   private boolean endsLater(@Nullable DataWindow window) {

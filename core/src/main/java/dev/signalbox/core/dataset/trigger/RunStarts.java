@@ -1,6 +1,7 @@
 package dev.signalbox.core.dataset.trigger;
 
 import dev.signalbox.core.dataset.Completeness;
+import dev.signalbox.core.dataset.Dataset;
 import dev.signalbox.core.dataset.DatasetsChanged;
 import dev.signalbox.core.dataset.Hold;
 import dev.signalbox.core.dataset.JobWindows;
@@ -10,6 +11,7 @@ import dev.signalbox.core.failure.Failure;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.DatasetKind;
 import dev.signalbox.core.job.DatasetUse;
+import dev.signalbox.core.job.FinalTables;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.machine.Step;
 import dev.signalbox.core.registry.DatasetCondition;
@@ -82,6 +84,11 @@ public final class RunStarts {
               run,
               WarningCode.RUN_UNKNOWN_KEY.of(Quoting.quote(key) + " is not one of the job's keys"));
     }
+    if (state.recordingRules().warnsOfOlderData() && replacesNewerData(state, run, key)) {
+      run =
+          RunMetadata.warned(
+              run, WarningCode.RUN_OLDER_DATA.of("this replaces a table that has a later window"));
+    }
     if (run.origin().version() == 0
         || (state.lineage().inputsOf(job.name()).isEmpty()
             && job.schedule().after().jobs().isEmpty())) {
@@ -92,6 +99,25 @@ public final class RunStarts {
     return (mayWait(state, job, run) && isWorthWaiting(blockers))
         ? RunMetadata.withInputs(run, inputs(run).with(key, inputs(run).versions(), true))
         : read(state, job, run, blockers);
+  }
+
+  /** The server checks a retry, which need not have a window. */
+  private static boolean replacesNewerData(TriggerView state, Submission run, String key) {
+    boolean byHand = run.cause() == Cause.MANUAL || run.cause() == Cause.BACKFILL;
+    DataWindow window = byHand ? state.windowOf(run).orElse(null) : null;
+    if (window == null) {
+      return false;
+    }
+    FinalTables tables = FinalTables.of(run.spec());
+    String namespace = FullName.namespace(run.spec().name());
+    return tables.loadsByReference()
+        && run.spec().tasks().stream()
+            .flatMap(task -> DatasetUse.of(task).produces().stream())
+            .flatMap(name -> state.datasets().get(FullName.in(namespace, name)).stream())
+            .map(Dataset::last)
+            .filter(update -> update.key().equals(key))
+            .flatMap(update -> Stream.ofNullable(update.content().window()))
+            .anyMatch(window::endsBefore);
   }
 
   /** A run from before feature level 6 has no versions. It is older than all recorded parts. */

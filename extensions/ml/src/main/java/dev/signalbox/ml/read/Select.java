@@ -46,7 +46,7 @@ public final class Select {
     try {
       run(context, sql, first);
     } catch (SQLException e) {
-      throw FailedSql.mark(withReason(context, sql, e), sql);
+      throw FailedSql.mark(e, sql);
     }
     if (results.isEmpty()) {
       throw new ExtendedException(
@@ -79,26 +79,6 @@ public final class Select {
       } finally {
         context.cancellation().ended();
       }
-    }
-  }
-
-  /** Reruns the query for its error message, which DuckDB's driver loses after the first rows. */
-  private static SQLException withReason(Context context, String sql, SQLException error)
-      throws SQLException, IOException {
-    Database database = context.database();
-    String prefix = context.cancellation().cancelled() ? "" : database.diagnosticPrefix(error);
-    if (prefix.isEmpty()) {
-      return error;
-    }
-    try {
-      run(context, prefix + sql, _ -> 0);
-      return error;
-    } catch (SQLException reason) {
-      String message = String.valueOf(reason.getMessage());
-      // Removes the query excerpt, which would show the added prefix and a wrong line number.
-      return new SQLException(message.replaceFirst("(?s)\\s*LINE \\d+:.*", ""), reason);
-    } finally {
-      database.failed();
     }
   }
 }

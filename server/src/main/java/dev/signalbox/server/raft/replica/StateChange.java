@@ -113,7 +113,8 @@ public sealed interface StateChange {
         case QueueEvent.PoolConfigured e -> add(Topic.QUEUES, e.name());
         case TaskStateStored e -> add(Topic.JOBS, e.state().key().job());
         case DatasetsChanged e -> add(Topic.DATASETS, e.record().name());
-        case FailuresChanged e -> add(Topic.NOTES, e.job());
+        // The run, note or dataset that has caused it is reported.
+        case FailuresChanged _ -> {}
         case NoteChanged e -> add(Topic.NOTES, e.note().job());
         case QueueEvent.NamespaceWeighed e -> add(Topic.QUEUES, e.name() + "/");
         case ValueEvent.ValueShared e -> add(Topic.VALUES, e.value().name());

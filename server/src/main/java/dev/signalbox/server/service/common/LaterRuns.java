@@ -85,20 +85,18 @@ public final class LaterRuns {
         .toList();
   }
 
-  /** The last successful run for the same key that a later file or time has started. */
+  /** The last successful run for the same key whose file or time came later. */
   public Optional<RunId> newerSuccess(Run run) {
     Work own = Work.of(run);
-    RunId first = own.family().stream().min(Comparator.naturalOrder()).orElse(run.id());
-    return Stream.of(Cause.MANUAL, Cause.SCHEDULE, Cause.DATASET)
-        .flatMap(cause -> list(run.spec().name(), cause).tailSet(first, false).stream())
+    return Stream.of(Cause.MANUAL, Cause.SCHEDULE, Cause.DATASET, Cause.RETRY)
+        .flatMap(cause -> list(run.spec().name(), cause).tailSet(own.first(), false).stream())
         .sorted(Comparator.reverseOrder())
-        .filter(
-            id ->
-                find(id)
-                    .filter(other -> other.state() == RunState.SUCCEEDED)
-                    .filter(other -> other.purpose().key() == own.purpose().key())
-                    .filter(other -> other.purpose().tickMs() >= own.purpose().tickMs())
-                    .isPresent())
+        .flatMap(id -> find(id).stream())
+        .filter(other -> other.state() == RunState.SUCCEEDED)
+        .filter(other -> other.first().value() > own.first().value())
+        .filter(other -> other.purpose().key() == own.purpose().key())
+        .filter(other -> other.purpose().tickMs() >= own.purpose().tickMs())
+        .map(Work::id)
         .findFirst();
   }
 

@@ -1,42 +1,41 @@
 package dev.signalbox.server.service.run;
 
-import dev.signalbox.core.job.Action;
-import dev.signalbox.core.job.CopySpec;
+import dev.signalbox.core.expression.ValueNames;
+import dev.signalbox.core.job.FinalTables;
+import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.retry.PlannedRetry;
 import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.warning.Warning;
 import dev.signalbox.core.warning.WarningCode;
 import dev.signalbox.server.service.common.LaterRuns;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** Finds the tables that a retry would replace with an older file than they have. */
 final class OlderData {
   private OlderData() {}
 
-  /** A location with a reference belongs to the run, unlike a query, which reads today's rows. */
+  /** A strict job's retry is rejected, because its failure would only ask for another retry. */
   static PlannedRetry addWarning(PlannedRetry retry, Run retried, LaterRuns later) {
-    List<String> tables =
-        retry.submission().spec().allTasks().stream()
-            .filter(task -> !retry.plan().reused().contains(task.name()))
-            .flatMap(
-                task ->
-                    task.action() instanceof Action.Copy copy
-                        ? Stream.of(copy.target())
-                        : Stream.empty())
-            .filter(copy -> copy.mode() == CopySpec.Mode.REPLACE && copy.load().contains("${"))
-            .map(CopySpec::table)
-            .filter(table -> !table.isEmpty() && !table.contains("${"))
-            .toList();
-    if (tables.isEmpty()) {
+    JobSpec job = retry.submission().spec();
+    FinalTables tables = FinalTables.of(job);
+    boolean ownInput =
+        tables.loadsByReference() || retried.submission().values().has(ValueNames.FILE_VERSION);
+    boolean writes =
+        tables.writers().stream().anyMatch(task -> !retry.plan().reused().contains(task.name()));
+    RunId newer = (ownInput && writes) ? later.newerSuccess(retried).orElse(null) : null;
+    if (newer == null) {
       return retry;
     }
-    return retry.withWarnings(
-        WarningCode.RETRY_OLDER_DATA,
-        later.newerSuccess(retried).stream()
-            .map(
-                newer ->
-                    "this replaces %s with older data than %s has loaded"
-                        .formatted(String.join(", ", tables), newer))
-            .toList());
+    String text = "this replaces a table with older data than " + newer + " has loaded";
+    Warning warning = WarningCode.RUN_OLDER_DATA.of(text);
+    if (job.tasks().getFirst().get(TaskOption.STRICT).violation(List.of(warning)).isPresent()) {
+      throw TaskSelections.rejected(
+          "retry",
+          "%s, and the job does not accept %s. To close the failure, run: signalbox dismiss %s"
+              .formatted(text, warning.code(), retried.id()));
+    }
+    return retry.withWarnings(WarningCode.RUN_OLDER_DATA, List.of(text));
   }
 }

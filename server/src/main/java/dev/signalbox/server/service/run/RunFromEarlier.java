@@ -15,10 +15,12 @@ import dev.signalbox.core.retry.PlannedRetry;
 import dev.signalbox.core.retry.RetryFamily;
 import dev.signalbox.core.retry.RetryPlanner.Selection;
 import dev.signalbox.core.run.Origin;
+import dev.signalbox.core.run.Reuse;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.state.Entry;
+import dev.signalbox.core.value.SecretOutput;
 import dev.signalbox.server.rpc.ApiErrors;
 import dev.signalbox.server.rpc.Caller;
 import dev.signalbox.server.service.common.RunFinder;
@@ -26,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Handles a request to run some tasks of a job with the results of an earlier run. */
 record RunFromEarlier(RunRequest request, RunFinder runs, Caller caller) {
@@ -51,6 +54,7 @@ record RunFromEarlier(RunRequest request, RunFinder runs, Caller caller) {
     TaskSelections.requireInputs(
         planned.plan(), "add the upstream task with --task, or name another run");
     Origin origin = planned.submission().origin();
+    requireNoSecret(origin.reuse());
     String note =
         Bounds.message(
             "(" + String.join(", ", request.getTasksList()) + " from " + earlier.id() + ")");
@@ -63,6 +67,20 @@ record RunFromEarlier(RunRequest request, RunFinder runs, Caller caller) {
                     .withReuse(origin.reuse())
                     .withDetails(origin.details())
                     .withStartedBy(origin.startedBy())));
+  }
+
+  private static void requireNoSecret(@Nullable Reuse reuse) {
+    Map<String, Reuse.Result> results = reuse == null ? Map.of() : reuse.results();
+    results.forEach(
+        (task, result) -> {
+          if (result.values().texts().values().stream()
+              .anyMatch(text -> !SecretOutput.in(text).isEmpty())) {
+            throw rejected(
+                "from_run",
+                "only a retry can reuse the secret outputs of task %s; add --task %1$s"
+                    .formatted(task));
+          }
+        });
   }
 
   /** Copies the earlier run's parameters and window, because its outputs depend on them. */

@@ -208,21 +208,26 @@ class WarningsTest {
             version: 2
             strict: true
             params: {file: sun.json}
-            tasks:
-              all: {load: "inbox:${params.file}", into: {table: days, mode: merge, key: id}}
-              last: {load: "inbox:${params.file}", into: {table: stock, mode: replace}}
+            load: inbox:${params.file}
+            into: {table: stock, mode: replace}
             """);
+    Path days =
+        Files.writeString(
+            temp.resolve("days.yaml"),
+            Files.readString(job).replace("stock, mode: replace", "days, mode: merge, key: id"));
     try (TestServer server = TestServer.embedded(temp.resolve("data"))) {
       ClusterClient cli = ClusterClient.of(server);
       cli.succeeds("connection", "set", "inbox", inbox.toString(), "settle=0s");
-      cli.succeeds("job", "apply", job.toString());
+      cli.succeeds("job", "apply", job.toString(), days.toString());
       cli.succeeds("run", "stock");
       cli.fails("run", "stock", "-p", "file=mon.json");
       cli.succeeds("run", "stock", "-p", "file=tue.json");
       Files.writeString(inbox.resolve("mon.json"), "[{\"id\": 1}]");
 
-      cli.fails("retry", "r2", "--failed");
-      assertThat(cli.succeeds("status", "r4")).contains("retry.older-data", "than r3 has loaded");
+      assertThat(cli.fails("retry", "r2", "--failed"))
+          .contains("run.older-data", "than r3 has loaded", "signalbox dismiss r2");
+      cli.succeeds("run", "days", "-p", "file=sun.json");
+      cli.succeeds("run", "days", "-p", "file=tue.json");
       assertThat(cli.succeeds("sql", "-e", "SELECT 'day ' || id FROM stock")).contains("day 2");
     }
   }

@@ -56,6 +56,10 @@ class SecretOutputsTest {
               optional: true
               secret-outputs: key
               script: printf 'key=a\\n%%s\\n' "$(cat token)" >>"$SIGNALBOX_VALUES"
+            wrapped:
+              optional: true
+              secret-outputs: key
+              script: echo "key=$(seq -s '' 10 41 | head -c 64 | base64)" >>"$SIGNALBOX_VALUES"
             pin:
               secret-outputs: pin
               script: echo pin=4815 >>"$SIGNALBOX_VALUES"
@@ -81,10 +85,10 @@ class SecretOutputsTest {
           .containsExactly("Bearer " + TOKEN, "Bearer " + TOKEN);
       assertThat(cli.succeeds("logs", "r1")).contains("got ***", "Bearer ***");
       assertThat(cli.succeeds("status", "r1"))
-          .contains("token=***", "secret.short", "a line is not NAME=VALUE")
+          .contains("token=***", "secret.short", "a line is not NAME=VALUE", "base64 -w0")
           .doesNotContain("sealed:");
-      cli.fails("run", job, "--task", "call", "--from", "r1");
-      assertThat(Files.readAllLines(temp.resolve("seen"))).hasSize(2);
+      assertThat(cli.fails("run", job, "--task", "call", "--from", "r1"))
+          .contains("only a retry can reuse the secret outputs");
     }
     try (Stream<Path> files = Files.walk(temp.resolve("data"))) {
       for (Path file : files.filter(Files::isRegularFile).toList()) {
