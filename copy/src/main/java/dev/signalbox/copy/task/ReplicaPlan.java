@@ -24,7 +24,6 @@ import dev.signalbox.core.job.CopySpec.Mode;
 import dev.signalbox.core.job.Replication;
 import dev.signalbox.core.text.JsonArray;
 import dev.signalbox.core.text.Quoting;
-import dev.signalbox.core.warning.WarningCode;
 import dev.signalbox.rows.output.TypeId;
 import dev.signalbox.sql.child.Copy;
 import java.io.IOException;
@@ -108,10 +107,9 @@ final class ReplicaPlan {
       if (!replica.merges()) {
         logFull("the target cannot merge rows");
       } else if (cursor.isEmpty()) {
-        source.log(
-            WarningCode.REPLICATE_NO_CURSOR.prefix()
-                + "the table has no cursor column \"%s\", so all rows are read."
-                    .formatted(String.join("\" or \"", wanted.cursors())));
+        logFull(
+            "the table has no cursor column \"%s\""
+                .formatted(String.join("\" or \"", wanted.cursors())));
       } else if (keys.isEmpty()) {
         logFull("the table has no primary key");
       } else {

@@ -360,7 +360,7 @@ abstract class FollowingTablesContract {
   void aMissingCursorIsAWarning() throws Exception {
     OwnDriver source = source("create table t (id integer primary key)");
     copies.replicate(source.url, Copies.replica(target.url, "t", "0", true));
-    assertThat(copies.log()).contains("Warning: the table has no cursor column \"changed\"");
+    assertThat(copies.log()).contains("the table has no cursor column \"changed\"");
   }
 
   @Test

@@ -58,7 +58,6 @@ public enum WarningCode {
   PYTHON_PASSED_AS_PATH("python.passed-as-path", "a function's text is too long for an output, so tasks that are not Python functions get a file's path", "read that JSON file, or write the text to a file in `artifacts`"),
   RELEASE_CHANGED_RESULT("release.changed-result", "an earlier release would have given the job another result", "check the result, and set [`rules`](../operations/upgrade.md#jobs-keep-their-rules)"),
   RELEASE_KEPT_RESULT("release.kept-result", "the job keeps the behaviour of an earlier release, and that has affected this run", "check the result, and set [`rules`](../operations/upgrade.md#jobs-keep-their-rules)"),
-  REPLICATE_NO_CURSOR("replicate.no-cursor", "a table lacks the cursor column, so all its rows were read", "name another cursor for that table"),
   RETRY_OTHER_PLAN("retry.other-plan", "the retry continues another retry, or cannot reuse a result", "nothing, unless you expected another plan"),
   RETRY_REPEATED_APPEND("retry.repeated-append", "an append runs again, although it may have committed", "check the table for doubled rows"),
   RETRY_REPEATED_WORK("retry.repeated-work", "the retry repeats work that another run has done", "check that the work is safe to repeat"),

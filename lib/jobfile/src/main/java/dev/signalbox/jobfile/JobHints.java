@@ -149,7 +149,8 @@ public final class JobHints {
       Matcher reference = REFERENCE.matcher(argument.text());
       String name =
           reference.matches() && reference.group(1).equals("params") ? reference.group(2) : "";
-      if (job.params().getOrDefault(name, "").matches("(?i)true|false")
+      if (!argument.json()
+          && job.params().getOrDefault(name, "").matches("(?i)true|false")
           && job.parameters().stream()
               .noneMatch(each -> each.name().equals(name) && each.type() != Parameter.Type.TEXT)) {
         add(

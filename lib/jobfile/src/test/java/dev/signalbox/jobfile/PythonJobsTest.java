@@ -135,7 +135,7 @@ class PythonJobsTest {
   @ParameterizedTest
   @CsvSource({
     "'{default: false}', 1",
-    "true, 1",
+    "true, 0",
     "'{default: false, help: x}', 1",
     "'{default: false, type: boolean}', 0",
     "north, 0"

@@ -66,7 +66,9 @@ class DbtCommandsTest {
     String optional = "params: {p: {required: false}}";
     assertThat(warningsOf("select: a d", "params: {few: '${params.p}', region: ''}", optional))
         .isEmpty();
-    assertThat(warningsOf("select: a d", "params: {few: '${params.p}'}", "params: {p: 'false'}"))
+    assertThat(
+            warningsOf(
+                "select: a d", "params: {few: '${params.p}'}", "params: {p: {default: false}}"))
         .containsExactly("dbt.false-text");
     assertThat(warningsOf("select: a+ d tpyo", "params: {region: '${params.p}'}", optional))
         .containsExactly("dbt.empty-variable", "dbt.empty-selector", "dbt.test-warned");

@@ -97,6 +97,9 @@ class ProjectTutorialTest {
    */
   private Machine startCluster(Machines machines) throws Exception {
     Path remote = machines.witness();
+    // The wheels are for the Python of this environment.
+    Files.createSymbolicLink(
+        remote.resolve("python3"), Project.dbtEnvironment().resolve("bin/python3").toRealPath());
     Shell.run("git init --bare \"$0\"/weather.git", remote.toString()).orThrow();
     Files.writeString(
         remote.resolve("uv.toml"), "no-index = true\nfind-links = ['" + remote + "/wheels']");
