@@ -6,7 +6,7 @@ import { connection } from '../core/live.js';
 import { useStore } from '../core/store.js';
 
 /** Tab must leave the editor. The other commands need scripts or images that are not shipped. */
-const UNWANTED_COMMANDS = /fold|^find|error$|^(indent|outdent|replace|showSettingsMenu|openCommandPallete|gotoline)$/i;
+const UNWANTED_COMMANDS = /fold|^find|error$|^(indent|outdent|replace|showSettingsMenu|openCommandPal\w+|gotoline)$/i;
 
 /** @typedef {import('ace-builds').Ace.Editor} AceEditor */
 
@@ -26,13 +26,14 @@ const UNWANTED_COMMANDS = /fold|^find|error$|^(indent|outdent|replace|showSettin
 const inputOf = (editor) => /** @type {HTMLElement} */ (editor.container.querySelector('textarea'));
 
 /**
- * Ace marks only the selected row as an option, and refers to elements that do not exist.
+ * Ace makes the list a menu in some browsers, and refers to elements that do not exist.
  * @param {any} popup
  * @param {HTMLElement} input
  */
 function repairRoles(popup, input) {
   const list = popup.renderer.$textLayer.element;
   list.parentElement.parentElement.removeAttribute('aria-hidden');
+  list.setAttribute('role', 'listbox');
   popup.renderer.textarea.hidden = true;
   for (const row of list.children) {
     row.setAttribute('role', 'option');

@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.tuple;
 import com.sun.net.httpserver.HttpServer;
 import dev.signalbox.api.v1.GetRequest;
 import dev.signalbox.api.v1.RunWarning;
+import dev.signalbox.e2e.support.Await;
 import dev.signalbox.e2e.support.ClusterClient;
+import dev.signalbox.e2e.support.Launcher;
 import dev.signalbox.e2e.support.Scraped;
 import dev.signalbox.e2e.support.TestServer;
 import java.net.InetAddress;
@@ -229,6 +231,25 @@ class WarningsTest {
       cli.succeeds("run", "days", "-p", "file=sun.json");
       cli.succeeds("run", "days", "-p", "file=tue.json");
       assertThat(cli.succeeds("sql", "-e", "SELECT 'day ' || id FROM stock")).contains("day 2");
+    }
+  }
+
+  @Test
+  void theRecipeWithKeysRunsItsDaysWithoutAWarning() throws Exception {
+    Path recipe = Launcher.root().resolve("examples/recipes/customers-by-day");
+    try (TestServer server = TestServer.embedded(temp.resolve("data"))) {
+      ClusterClient cli = new ClusterClient(server.address(), recipe);
+      cli.succeeds("job", "apply", "sales.yaml", "statement.yaml", "total.yaml");
+      for (String tick : List.of("tick=2026-02-01T03:00:00Z", "tick=2026-02-02T03:00:00Z")) {
+        for (String customer : List.of("customer=acme", "customer=globex")) {
+          cli.succeeds("run", "sales", "-p", tick, "-p", customer);
+        }
+      }
+      Await.until(
+          "the statements and totals have run",
+          () -> cli.succeeds("list", "--state", "succeeded").lines().count() > 10);
+
+      assertThat(cli.succeeds("list", "--warning")).isEqualTo("no runs\n");
     }
   }
 }

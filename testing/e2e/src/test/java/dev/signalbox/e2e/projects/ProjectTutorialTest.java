@@ -32,11 +32,7 @@ class ProjectTutorialTest {
   void aBrokenModelIsFixedWithoutRepeatingTheExtract() throws Exception {
     try (Machines machines = Machines.create(temp, temp.resolve("laptop"))) {
       Path remote = machines.witness();
-      Shell.run(
-              "cp -R \"$0\"/wheels \"$0\"/bin/uv \"$1\"",
-              Project.dbtEnvironment().toString(),
-              remote.toString())
-          .orThrow();
+      provide(remote, "-r " + Launcher.root().resolve("examples/project/requirements.txt"));
       Machine server = startCluster(machines);
 
       assertThat(follow("project.md", machines))
@@ -67,11 +63,7 @@ class ProjectTutorialTest {
   @Test
   void aPythonJobIsDebuggedTestedAndDeployed() throws Exception {
     try (Machines machines = Machines.create(temp, temp.resolve("laptop"))) {
-      Shell.run(
-              "cp \"$0\"/bin/uv \"$1\" && \"$0\"/bin/pip download -qd \"$1\"/wheels pandas pyarrow pytest",
-              Project.dbtEnvironment().toString(),
-              machines.witness().toString())
-          .orThrow();
+      provide(machines.witness(), "pandas pyarrow pytest");
       Machine server = startCluster(machines);
 
       assertThat(follow("python-project.md", machines))
@@ -91,15 +83,23 @@ class ProjectTutorialTest {
     }
   }
 
+  /** Gives uv and the wheels to everybody. The machines have only the system's Python. */
+  private static void provide(Path remote, String requirements) throws Exception {
+    Files.createSymbolicLink(remote.resolve("python3"), Path.of("/usr/bin/python3"));
+    Shell.run(
+            "cp \"$0\"/bin/uv \"$1\" && \"$0\"/bin/pip --python \"$1\"/python3 wheel -qw \"$1\"/wheels $2",
+            Project.dbtEnvironment().toString(),
+            remote.toString(),
+            requirements)
+        .orThrow();
+  }
+
   /**
    * Starts the cluster. A directory shared by all machines stands in for the git host and the
    * Python package index.
    */
   private Machine startCluster(Machines machines) throws Exception {
     Path remote = machines.witness();
-    // The wheels are for the Python of this environment.
-    Files.createSymbolicLink(
-        remote.resolve("python3"), Project.dbtEnvironment().resolve("bin/python3").toRealPath());
     Shell.run("git init --bare \"$0\"/weather.git", remote.toString()).orThrow();
     Files.writeString(
         remote.resolve("uv.toml"), "no-index = true\nfind-links = ['" + remote + "/wheels']");
