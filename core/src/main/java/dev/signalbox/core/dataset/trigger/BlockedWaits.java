@@ -4,7 +4,6 @@ import dev.signalbox.core.dataset.Completeness;
 import dev.signalbox.core.dataset.DatasetRequest;
 import dev.signalbox.core.dataset.DatasetsChanged;
 import dev.signalbox.core.dataset.FreshnessAlerts;
-import dev.signalbox.core.dataset.Hold;
 import dev.signalbox.core.dataset.Inbox;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.FullName;
@@ -84,8 +83,7 @@ public final class BlockedWaits {
         || !state.readinessRules().advisesOnRecovery()) {
       return "";
     }
-    Stream<Hold> failures = state.datasets().holds().failuresOf(blocker.job());
-    long others = failures.map(Hold::run).filter(run -> run != blocker.run()).distinct().count();
+    long others = Math.max(0, state.failures().count(blocker.job()) - 1);
     String count = " and " + others + " other failed run" + (others == 1 ? "" : "s");
     return "; to repair it"
         + (others == 0 ? "" : count)
