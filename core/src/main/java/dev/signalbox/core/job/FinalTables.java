@@ -16,7 +16,10 @@ public record FinalTables(List<TaskSpec> writers) {
     if (writers.isEmpty()) {
       return new FinalTables(List.of());
     }
-    BitSet before = tasks.upstream(writers);
+    // A task before a load prepares its file. One before a query may add to the queried tables.
+    BitSet loads = new BitSet();
+    writers.stream().filter(at -> isLoad(tasks.get(at))).forEach(loads::set);
+    BitSet before = tasks.upstream(loads);
     boolean only =
         IntStream.range(0, tasks.size())
             .allMatch(
@@ -26,9 +29,19 @@ public record FinalTables(List<TaskSpec> writers) {
                           case Action.Checks _ -> true;
                           case Action.Copy _ -> false;
                           case Action.Extension extension when extension.removesFiles() -> true;
-                          default -> before.get(at) || isMessage(tasks.get(at));
+                          default ->
+                              (before.get(at) && !produces(tasks.get(at)))
+                                  || isMessage(tasks.get(at));
                         });
     return new FinalTables(only ? writers.stream().mapToObj(tasks::get).toList() : List.of());
+  }
+
+  private static boolean isLoad(TaskSpec task) {
+    return task.action() instanceof Action.Copy copy && copy.target().loads();
+  }
+
+  private static boolean produces(TaskSpec task) {
+    return !DatasetUse.of(task).produces().isEmpty();
   }
 
   private static boolean isMessage(TaskSpec task) {

@@ -85,6 +85,24 @@ class CatchingUpTest {
     assertThat(jobs.state.failures().of(3)).isPresent();
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+      script: x                  | load: a.csv | 1
+      script: x, produces: facts | load: a.csv | 2
+      script: x                  | sql: x      | 2
+      """)
+  void aFileThatAnEarlierTaskMayStoreStaysUnresolved(String first, String last, int unresolved) {
+    jobs.register(
+        "{version: 2, name: job, params: {file: a.csv, file_version: ''}, tasks: {load: {%s, artifacts: a.csv}, sum: {needs: load, %s, into: {table: t, mode: replace}}}}"
+            .formatted(first, last));
+    List.of("1.csv", "2.csv").forEach(file -> deliver(file, 1));
+
+    assertThat(jobs.state.failures().count("job")).isEqualTo(unresolved);
+  }
+
   @Test
   void aRunForAnEarlierDayWarnsThatItReplacesALaterOne() {
     jobs.register(
