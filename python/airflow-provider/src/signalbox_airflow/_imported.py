@@ -209,6 +209,11 @@ def param_type(param: Any) -> str:
     return {"string": "text", "array": "list"}.get(only, only)
 
 
+def param_hash(name: str, value: object) -> str:
+    """Identifies a param's value in a few bytes, because each task of a job has a copy."""
+    return _digest(json.dumps([name, value]))
+
+
 def _digest(text: str) -> str:
     return hashlib.sha256(text.encode(errors="backslashreplace")).hexdigest()[:8]
 

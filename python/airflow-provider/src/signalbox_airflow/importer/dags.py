@@ -18,9 +18,11 @@ _AIRFLOW_2_MODULES = r"airflow\.(operators|sensors|hooks|decorators|models|datas
 
 def translate(dag: Any, file: str, options: Options, loaded: LoadedFile) -> Job:
     job = Job(dag.dag_id, file, len(dag.tasks))
-    job.head = _head(dag, job, options, loaded)
+    defaults = params.fixed_defaults(dag, loaded.literals)
+    job.head = _head(dag, job, options, loaded, defaults)
     job.shim = {
-        "env": {"<<": job.environment} | _shim_env(dag, job),
+        "env": {"<<": job.environment} | _shim_env(dag, job, options, defaults),
+        "checkpoints": (not V2 and options.has_checkpoints) or None,
         "exit-codes": {"skip": _imported.SKIPPED},
     }
     translator = tasks.Tasks(dag, job, options, loaded)
@@ -69,7 +71,7 @@ def translate(dag: Any, file: str, options: Options, loaded: LoadedFile) -> Job:
     return job
 
 
-def _head(dag: Any, job: Job, options: Options, loaded: LoadedFile) -> Keys:
+def _head(dag: Any, job: Job, options: Options, loaded: LoadedFile, defaults: Keys) -> Keys:
     def masked(text: str | None) -> str:
         return values.masked(text, loaded.lookups, options) or ""
 
@@ -105,9 +107,7 @@ def _head(dag: Any, job: Job, options: Options, loaded: LoadedFile) -> Keys:
         deferred = sum(arguments.value(task, "deferrable") is True for task in dag.tasks)
         keys["at-most"] = min(10_000, dag.max_active_tasks + deferred)
     keys["timeout"] = duration(dag.dagrun_timeout) if dag.dagrun_timeout else None
-    keys["params"] = params.declare(
-        dag.params, (options.dags / job.file).read_text(errors="replace"), masked
-    )
+    keys["params"] = params.declare(dag.params, defaults, masked)
     if others := sorted(set(dag.params) - set(keys["params"])):
         job.note("", f"only the parameter conf can set {', '.join(others)}")
     keys["params"]["conf"] = {"type": "object", "default": "{}", "help": "The DAG run's conf."}
@@ -147,7 +147,7 @@ def _record_runs(job: Job, options: Options) -> None:
     job.note("", "it sees its last 50 runs, and Airflow's only after --switch-over", True)
 
 
-def _shim_env(dag: Any, job: Job) -> Keys:
+def _shim_env(dag: Any, job: Job, options: Options, defaults: Keys) -> Keys:
     env = {
         "DAG": f"{job.file}:{dag.dag_id}",
         "VERSION": str(_airflow.VERSION[0]),
@@ -156,7 +156,9 @@ def _shim_env(dag: Any, job: Job) -> Keys:
     }
     if "on" in job.head:
         env["UPDATES"] = "${run.updates}"
-    if not V2 and any(task.retries for task in dag.tasks):
+    if defaults:
+        env["DEFAULTS"] = " ".join(_imported.param_hash(*each) for each in defaults.items())
+    if not V2 and not options.has_checkpoints and any(task.retries for task in dag.tasks):
         env["TASK_STATE"] = "${self.task_state:-}"
     own = {f"SIGNALBOX_AIRFLOW_{key}": value for key, value in env.items()}
     return own | {"SIGNALBOX_PYTHON_WARM": "true"}

@@ -4,7 +4,7 @@ import json
 import os
 
 from signalbox_airflow._imported import NO_RETRY, SHIM, SKIPPED, identifier, name
-from signalbox_airflow.importer import environment, project, tasks, values, writing
+from signalbox_airflow.importer import environment, left_out, project, tasks, values, writing
 from signalbox_airflow.importer.model import Job, Keys, Options, Remark, Start, Wait
 
 # Maps a sensor's allowed states to the `when` and name suffix of the awaited job's signal task.
@@ -33,6 +33,7 @@ def response(jobs: list[Job], problems: list[Remark], options: Options) -> Keys:
         job.shim["env"] |= layout.env()
         has_bash = any(each.get("secrets") is job.secrets for each in job.tasks.values())
         values.declare(job, passed if job.uses_shim or has_bash else set(), options)
+    left_out.report(jobs, [options.dags, *layout.others], options)
     notes = [Remark("", "", f"the workers need the modules in {each}") for each in layout.external]
     notes += _missing_inputs(others, options)
     if layout.others:

@@ -11,6 +11,7 @@ from pathlib import Path
 from typing import Any
 
 from signalbox_airflow.importer import environment, placeholders
+from signalbox_airflow.importer.literals import Literals
 from signalbox_airflow.importer.model import Options
 
 LIBRARIES = tuple(sysconfig.get_path(name) for name in ("stdlib", "purelib", "platlib"))
@@ -73,6 +74,7 @@ def _varies(node: ast.AST, called: set[str]) -> bool:
 class LoadedFile:
     def __init__(
         self,
+        path: Path,
         options: Options,
         lookups: set[tuple[str, str]],
         opened: set[str],
@@ -91,13 +93,14 @@ class LoadedFile:
         used = {each for each in used if options.may_send(each) and "__pycache__" not in each.parts}
         used = {each for each in used if "signalbox_airflow" not in each.parts and each.exists()}
         self.sources = {each for each in used if each.is_file() and each.name != ".env"}
-        trees, self._varies = [], False
+        trees, self._varies = {}, False
         for file in (each for each in self.sources if each.suffix == ".py"):
             # Skip a file that cannot be parsed. Its failure to load is reported elsewhere.
             with contextlib.suppress(OSError, SyntaxError, ValueError):
-                trees.append(ast.parse(file.read_bytes()))
-                self._varies |= _varies(trees[-1], {e for own, e in called if own == str(file)})
-        nodes = [node for tree in trees for node in ast.walk(tree)]
+                trees[file] = ast.parse(file.read_bytes())
+                self._varies |= _varies(trees[file], {e for own, e in called if own == str(file)})
+        self.literals = Literals(trees.get(path.resolve()) or ast.parse(""))
+        nodes = [node for tree in trees.values() for node in ast.walk(tree)]
         self._literals = {node.value for node in nodes if isinstance(node, ast.Constant)}
         self.imports = {node.module or "" for node in nodes if isinstance(node, ast.ImportFrom)}
         self.imports |= {
@@ -119,12 +122,16 @@ class LoadedFile:
             or any(options.may_send(Path(each, below).resolve()) for below in ("", "dags"))
         )
 
-    def may_vary(self, value: str) -> bool:
-        """Whether `value` may differ when the file next loads, for example if it has the time."""
-        if not self._varies or any(value in str(literal) for literal in self._literals):
+    def may_vary(self, task: Any, value: str) -> bool:
+        """Whether a task's argument may differ when the file next loads, as the time does."""
+        if not self._varies:
+            return False
+        texts = self.literals.texts(task)
+        if any(value == each or value in each.split() for each in texts):
             return False
         # A template file's content is constant too. Airflow substitutes it for the file's name.
-        return not any(each.read_text(errors="replace") == value for each in self.sources)
+        files = (each for each in self.sources if each.name in map(os.path.basename, texts))
+        return not any(each.read_text(errors="replace") == value for each in files)
 
     def _named_paths(self, options: Options) -> set[Path]:
         """The project paths that the code names by imports or by literals like "include/a.sql"."""

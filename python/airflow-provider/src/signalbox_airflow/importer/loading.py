@@ -176,7 +176,7 @@ def _translate(file: str, options: Options, lookups: "_Lookups") -> list[Job | R
         recording_calls(options.project, called),
     ):
         bag = _airflow.load_file(options.dags, file)
-    loaded = LoadedFile(options, lookups.read, opened, called, templated)
+    loaded = LoadedFile(options.dags / file, options, lookups.read, opened, called, templated)
     results: list[Job | Remark] = []
     for error in bag.import_errors.values():
         results.append(Remark(file, "", f"failed to load: {_exception_line(error)}{_hint(error)}"))

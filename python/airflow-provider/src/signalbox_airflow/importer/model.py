@@ -1,6 +1,8 @@
 """The importer's input and its intermediate results, as plain data."""
 
+import contextlib
 import fnmatch
+import functools
 import os
 import sys
 from dataclasses import dataclass, field
@@ -72,6 +74,13 @@ class Options:
     def can_look_up(self) -> bool:
         """Whether this git sync can ask the worker for values. Syncs of release 0.5 cannot."""
         return self.synced and _lookup.is_available()
+
+    @functools.cached_property
+    def has_checkpoints(self) -> bool:
+        """False in a git sync of a cluster whose upgrade from release 0.6 is not finalized."""
+        with contextlib.suppress(_imported.Refused):
+            return not self.can_look_up or _lookup.get("checkpoints-version") is not None
+        return False
 
     def value(self, kind: str, name: str) -> str | None:
         if self.can_look_up:

@@ -258,7 +258,7 @@ class Native:
         """Renders a Jinja template to text with Signalbox `${...}` references."""
         if not isinstance(value, str):
             raise NeedsAirflow("an argument is computed at run time")
-        if self.loaded.may_vary(value):
+        if self.loaded.may_vary(self.task, value):
             raise NeedsAirflow("an argument may differ each time that its file loads")
         if str(self.options.dags) in value or self.code.paths - {self.options.project}:
             raise NeedsAirflow("it names a path in the project")
@@ -268,8 +268,9 @@ class Native:
             raise NeedsAirflow("it has a secret from the environment")
         known = set(self.templates.params)
         text = self.templates.render(value)
-        constants = (self.task.params[each] for each in self.templates.params - known)
-        if any(self.loaded.may_vary(str(each)) for each in constants):
+        own = self.templates.params - known - set(self.task.dag.params)
+        constants = (self.task.params[each] for each in own)
+        if any(self.loaded.may_vary(self.task, str(each)) for each in constants):
             raise NeedsAirflow("its params may differ each time that its file loads")
         return text
 

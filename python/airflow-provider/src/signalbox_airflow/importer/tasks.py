@@ -371,7 +371,7 @@ class Tasks:
         choice["choices"] = list(task.options)
         if task.defaults:
             choice["default"] = list(task.defaults) if task.multiple else task.defaults[0]
-        inputs = params.declare(task.params, "")
+        inputs = params.declare(task.params)
         wait = {"approval": " ".join(task.subject.split()), "inputs": {"choice": choice} | inputs}
         if task.assigned_users:
             wait["by"] = [f"user:{user['name']}" for user in task.assigned_users]

@@ -11,6 +11,10 @@ from signalbox_airflow.importer.native import BashWrapper
 
 _WIDTH = 110
 _KEYWORDS = {"true", "false", "yes", "no", "y", "n", "on", "off", "null"}
+_SUMMARY = (
+    'failed=$(printf "%s\\n" "$@" | grep -v ^succeeded: | cut -d: -f2);'
+    ' [ -z "$failed" ] || { echo These DAGs would fail: $failed >&2; exit 1; }'
+)
 
 
 def files(job: Job, datasets: dict[str, str], shim: str) -> Iterator[Keys]:
@@ -33,7 +37,7 @@ def files(job: Job, datasets: dict[str, str], shim: str) -> Iterator[Keys]:
 
 def rehearsal(jobs: list[Job], options: Options, shim: str) -> str:
     """A dry-run job with one task per DAG, which loads it on a worker and renders its templates."""
-    own = {}
+    own: Keys = {}
     for job in jobs:
         env = job.environment | job.shim["env"] | {"SIGNALBOX_AIRFLOW_UPDATES": None, "<<": None}
         env |= dict.fromkeys(("SIGNALBOX_AIRFLOW_TASK_STATE", "SIGNALBOX_AIRFLOW_WITHOUT_XCOM"))
@@ -42,7 +46,15 @@ def rehearsal(jobs: list[Job], options: Options, shim: str) -> str:
             "env": dict(_present(env)),
             "secrets": job.shim.get("secrets", job.secrets),
             "looks-up": LOOKS_UP,
+            "recoverable": True,
         }
+    # A run's error is that of one task, so a last task names all failed DAGs.
+    states = [f"${{tasks.{each}.state}}:{each}" for each in sorted(own)]
+    command = ["sh", "-c", _SUMMARY, "sh", *states]
+    last = "summary"
+    while last in own:
+        last += "_"
+    own[last] = {"needs": list(own), "when": "all-done", "command": command}
     head = {"namespace": options.namespace or "default", "name": "airflow-rehearsal"}
     return json.dumps(head | {"assets": jobs[0].head["assets"], "tasks": own}, indent=1) + "\n"
 

@@ -21,7 +21,7 @@ from signalbox_airflow.shim import dag_run, deferral
 from signalbox_airflow.shim.runtime import Result
 from signalbox_airflow.shim.supervisor import Supervisor, asset_events
 from signalbox_airflow.shim.waiting import Wait
-from signalbox_airflow.shim.xcom import XComStore, set_output
+from signalbox_airflow.shim.xcom import XComStore
 
 
 class _RunnerLog:
@@ -89,18 +89,21 @@ class Airflow3:
 
     def execute(self, wait: Wait) -> Result:
         instance = self._instance
-        self._supervisor.first_start = wait.since
+        self._supervisor.first_start, store = wait.since, self._supervisor.store
+        store.initial = store.initial or wait.store
         instance._ti_context_from_server.task_reschedule_count = wait.checks
         if "SIGNALBOX_AIRFLOW_CHOICE" in os.environ:
             self._resume("execute_complete", {"event": dag_run.answer(instance.task)})
         state, outcome, error = self._run_to_end(wait)
         if state == "up_for_reschedule":
+            # Each check is a success, which deletes the task's checkpoints.
+            wait.store = store.values()
             return Result(state, None, [])
         context = instance.get_template_context()
         context["exception"] = error
         task_runner.finalize(instance, state, context, _LOG, error)
         if state == "up_for_retry":
-            set_output("task_state", self._supervisor.task_state)
+            store.pass_to_retry()
         return Result(
             state, error, _events(outcome) if isinstance(outcome, comms.SucceedTask) else []
         )

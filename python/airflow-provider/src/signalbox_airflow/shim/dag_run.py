@@ -99,7 +99,11 @@ def answer(task: Any) -> dict[str, Any]:
 
 def _conf(dag: Any, submitted: Container[str]) -> dict[str, Any]:
     conf: dict[str, Any] = json.loads(os.environ.get("SIGNALBOX_PARAM_conf") or "{}")
-    return _given(dag.params, "SIGNALBOX_PARAM_", submitted) | conf
+    given = _given(dag.params, "SIGNALBOX_PARAM_", submitted)
+    # A default that the import has copied to the job must not replace the DAG's current one.
+    copied = os.environ.get("SIGNALBOX_AIRFLOW_DEFAULTS", "").split()
+    stale = {k for k, v in given.items() if _imported.param_hash(k, v) in copied}
+    return {k: v for k, v in given.items() if k in submitted or k not in stale} | conf
 
 
 def _given(params: Any, prefix: str, submitted: Container[str] = ()) -> dict[str, Any]:

@@ -1,6 +1,5 @@
 """Answers the requests that Airflow 3's task runner sends to its supervisor."""
 
-import json
 import os
 import socket
 import threading
@@ -15,6 +14,8 @@ from pydantic import TypeAdapter
 from signalbox_airflow import _lookup
 from signalbox_airflow._imported import Lookups, Refused, Unsupported
 from signalbox_airflow.shim import assets, dag_run, history, states
+from signalbox_airflow.shim.checkpoint import CheckpointError
+from signalbox_airflow.shim.task_store import TaskStore
 from signalbox_airflow.shim.xcom import XComStore
 
 # These messages need no answer: they repeat the runner's result, or are only for Airflow's UI.
@@ -88,7 +89,7 @@ class Supervisor:
 
     def __init__(self, lookups: Lookups) -> None:
         self._lookups = lookups
-        self.task_state = json.loads(os.environ.get("SIGNALBOX_AIRFLOW_TASK_STATE") or "{}")
+        self.store = TaskStore()
 
     async def asend(self, msg: Any) -> Any:
         return self.send(msg)
@@ -99,7 +100,7 @@ class Supervisor:
         if "XCom" in msg.type:
             return self._xcom(msg)
         if "TaskStateStore" in msg.type:
-            return self._task_state(msg)
+            return self.store.answer(msg)
         match msg:
             case comms.GetConnection(conn_id=key):
                 return connection_result(key, self._lookups.connection(key))
@@ -179,20 +180,6 @@ class Supervisor:
                 return comms.ErrorResponse(error=ErrorType.XCOM_NOT_FOUND)
         raise Unsupported(f"The request {msg.type} is not supported.")
 
-    def _task_state(self, msg: Any) -> Any:
-        match msg:
-            case comms.GetTaskStateStore() if msg.key in self.task_state:
-                return comms.TaskStateStoreResult(value=self.task_state[msg.key])
-            case comms.GetTaskStateStore():
-                return comms.ErrorResponse(error=ErrorType.TASK_STORE_NOT_FOUND)
-            case comms.SetTaskStateStore():
-                self.task_state[msg.key] = msg.value
-            case comms.DeleteTaskStateStore():
-                self.task_state.pop(msg.key, None)
-            case comms.ClearTaskStateStore():
-                self.task_state.clear()
-        return None
-
     def serve_subprocesses(self) -> None:
         """Offers the socket that Airflow expects in a virtualenv or an external Python."""
         ours, theirs = socket.socketpair()
@@ -217,7 +204,7 @@ class Supervisor:
                     print(error)
                     denial = comms.ErrorResponse(error=ErrorType.PERMISSION_DENIED)
                     frame = comms._ResponseFrame(number, denial.model_dump())
-                except Unsupported as error:
+                except (Unsupported, CheckpointError) as error:
                     failure = comms.ErrorResponse(detail={"message": str(error)})
                     frame = comms._ResponseFrame(number, error=failure.model_dump())
                 peer.sendall(frame.as_bytes())

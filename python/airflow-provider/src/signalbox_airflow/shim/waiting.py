@@ -20,6 +20,8 @@ class Wait:
         self.checks: int = stored.get("checks", 0)
         self.since: datetime = utc(stored["since"]) if stored else datetime.now(timezone.utc)
         self._moment: str | None = stored.get("moment")
+        self.store: dict[str, Any] = stored.get("store", {})
+        """The values in Airflow 3's task state store."""
 
     def may_pause(self) -> bool:
         return self._file is not None and self.checks < _CHECKS_MAX
@@ -34,4 +36,4 @@ class Wait:
     def save(self) -> None:
         if self._file:
             own = {"checks": self.checks + 1, "since": self.since.isoformat()}
-            self._file.write_text(json.dumps(own | {"moment": self._moment}))
+            self._file.write_text(json.dumps(own | {"moment": self._moment, "store": self.store}))

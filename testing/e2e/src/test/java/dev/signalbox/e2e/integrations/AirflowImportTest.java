@@ -26,10 +26,12 @@ final class AirflowImportTest {
             "import_files",
             "import_limits",
             "import_projects",
+            "import_resuming",
             "import_runs",
             "import_times",
             "import_together",
             "import_values",
+            "import_verdicts",
             "import_alerts"));
   }
 

@@ -1,0 +1,1 @@
+../../../../signalbox/src/signalbox/checkpoint.py
