@@ -77,18 +77,20 @@ record AirflowReport(
             section("Notes:", grouped(notes(true))),
             section("The jobs need:", needs.stream().map(AirflowReport::need)),
             section("Switched over:", switched.stream().map(AirflowSwitch.Item::text)),
-            verdictLines() + summary());
+            verdictLines(whole) + summary());
     if (!whole && all.lines().count() > SCREEN_LINES) {
       all =
           joined(
               section("Not imported:", commonest(problems)),
-              section("Differences from Airflow:", commonest(notes(false))),
+              section(
+                  "Differences from Airflow:", commonest(notes(false)).map(AirflowReport::cut)),
               section(
                   "Notes:",
-                  commonest(notes(true).stream().filter(each -> each.dag().isEmpty()).toList())),
+                  commonest(notes(true).stream().filter(each -> each.dag().isEmpty()).toList())
+                      .map(AirflowReport::cut)),
               section("Values:", valueCounts()),
               switched.isEmpty() ? "" : "Switched over: " + count(switched.size(), "job") + "\n",
-              verdictLines() + "For all details, add --verbose.\n" + summary());
+              verdictLines(false) + "For all details, add --verbose.\n" + summary());
     }
     return all.lines().map(line -> Cells.printable(line) + "\n").collect(Collectors.joining());
   }
@@ -101,14 +103,15 @@ record AirflowReport(
     return notes.stream().filter(each -> each.harmless() == harmless).toList();
   }
 
-  private String verdictLines() {
+  private String verdictLines(boolean whole) {
     StringBuilder text = new StringBuilder();
     verdicts()
         .forEach(
             (verdict, dags) -> {
               if (!dags.isEmpty()) {
-                String start = "%-7s %3d  ".formatted(verdict, dags.size());
-                text.append(cut(start + String.join(", ", dags))).append('\n');
+                String line =
+                    "%-7s %3d  %s".formatted(verdict, dags.size(), String.join(", ", dags));
+                text.append(whole ? line : cut(line)).append('\n');
               }
             });
     return dryRun || jobs.isEmpty() || directory.equals(ImportExtension.SYNCED_JOBS)
@@ -132,7 +135,7 @@ record AirflowReport(
                 each -> {
                   Set<String> own = each.getValue();
                   String where = own.size() == 1 ? own.iterator().next() : count(own.size(), "DAG");
-                  return cut(where.isEmpty() ? each.getKey() : where + ": " + each.getKey());
+                  return where.isEmpty() ? each.getKey() : where + ": " + each.getKey();
                 });
     int more = dags.size() - SUMMARY_LINES;
     return more > 0 ? Stream.concat(lines, Stream.of("and " + more + " more")) : lines;

@@ -146,6 +146,18 @@ class ImportAirflowTest {
   }
 
   @Test
+  void reasonsForBlockingAreNeverCutAndVerboseNamesEveryDag() throws IOException {
+    for (int i = 0; i < 50; i++) {
+      dag("d" + i, ONE);
+    }
+    String reason = "a long reason, ".repeat(10) + "and what to do";
+    add("problems").put("dag", "d0").put("message", reason);
+
+    assertThat(run(1).out()).contains("add --verbose", "d0: " + reason);
+    assertThat(run(1, "--verbose").out()).containsPattern("ready +49  d1, .*, d8, d9\n");
+  }
+
+  @Test
   void anUneditedFileIsUpdatedWhateverItsLineEndings() throws IOException {
     ObjectNode dag = dag("a", ONE);
     run(0);
