@@ -26,7 +26,7 @@ MAY_IMPORT = {
     "client": {"shared"},
     "compiler": {"runtime", "shared", "steps"},
     "runtime": set(),
-    "steps": {"shared"},
+    "steps": {"runtime", "shared"},
     "shared": set(),
 }
 IMPORTERS = ("import_module", "__import__")

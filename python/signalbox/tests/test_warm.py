@@ -176,6 +176,20 @@ def test_runs_share_an_interpreter_but_no_state(project):
     assert "killed" not in project.log()
 
 
+def test_tasks_without_libraries_share_an_interpreter_unless_its_start_reads_variables(project):
+    project.write("plain.py", """\
+    import json, os
+    def main():
+        with open(os.environ["NOTES"], "a") as file:
+            print(json.dumps({"seed": hash("a"), "seen": os.getenv("SEEN")}), file=file)
+    """)
+    first, second = (project.run(python="plain:main") for _ in range(2))
+    assert first["seed"] == second["seed"]
+    hook = "import os\nos.environ['SEEN'] = os.getenv('STAGE', '')"
+    (project.packages / "sitecustomize.py").write_text(hook)
+    assert project.run(python="plain:main", env={"STAGE": "prod"})["seen"] == "prod"
+
+
 def test_real_libraries_work_in_forks_and_have_their_own_seeds(project):
     body = """
     import numpy as np

@@ -23,6 +23,11 @@ from signalbox._runtime import _exchange
 
 _T = TypeVar("_T")
 _EXCLUDED = [".venv/", "venv/", "__pycache__/", ".signalbox/", _exchange.RESULTS + "/"]
+# The code that raises errors for Python that the compiler cannot express.
+_OF_SYNTAX = (
+    *("_branches.", "_calls.", "_loops.", "_misuse.", "_references.", "_rewrite.", "_syntax."),
+    *("_graph._check_globals", "_graph.reject", "_graph.sources", "_sources.raise_at"),
+)
 # What JSON allows in a string, but YAML does not.
 _UNPRINTABLE = re.compile("[\x7f-\x9f\u2028\u2029\ufeff\ufffe\uffff\ud800-\udfff]")
 
@@ -60,10 +65,12 @@ def leniently(attempt: Callable[[bool], _T]) -> _T:
     except Exception as error:
         place = getattr(error, "signalbox_place", None)
         if place is None:
+            _suggest_steps(error)
             raise
         try:
             result = attempt(False)
         except Exception:  # noqa: BLE001 - The first error is the one to correct.
+            _suggest_steps(error)
             raise error from None
         print(
             f"{place}: warning: {error}. Version 1 accepts this by running the function with"
@@ -71,6 +78,21 @@ def leniently(attempt: Callable[[bool], _T]) -> _T:
             file=sys.stderr,
         )
         return result
+
+
+def _suggest_steps(error: Exception) -> None:
+    """Adds the form with steps to an error that rejects valid Python."""
+    frames = [each for each, _ in traceback.walk_tb(error.__traceback__)]
+    own = [each for each in frames if each.f_globals.get("__name__", "").startswith("signalbox.")]
+    place = f"{own[-1].f_globals['__name__'].rpartition('.')[2]}.{own[-1].f_code.co_name}"
+    if (
+        isinstance(error, _flow.JobError)
+        and place.startswith(_OF_SYNTAX)
+        and "@flow" not in str(error)
+    ):
+        error.args = (
+            f"{error}. With @flow instead of @job, and @step instead of @task, any Python works",
+        )
 
 
 def _compile_file(

@@ -2,23 +2,22 @@
 
 from __future__ import annotations
 
+import functools
 import os
-import stat
 import sys
 import time
 import types
 from contextvars import ContextVar
 
 from signalbox import _digest
+from signalbox._runtime import _variables
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Sequence
     from typing import Any
 
-_ENTRIES_MAX = 2000
 _FILES_MAX = 50
-_SKIPPED = ("__pycache__", "node_modules", "venv")
 _DATA = ("builtins", "collections", "numpy", "pandas", "polars", "types")
 # A global whose hash takes longer is taken for a constant after a few calls have left it alone.
 _SLOW_S = 0.01
@@ -31,7 +30,11 @@ _unchanged: dict[tuple[object, str], int] = {}
 
 
 def _observe(event: str, arguments: tuple[Any, ...]) -> None:
-    if event == "open" and arguments[2] & (os.O_WRONLY | os.O_RDWR) and not isinstance(arguments[0], int):
+    if (
+        event == "open"
+        and arguments[2] & (os.O_WRONLY | os.O_RDWR)
+        and not isinstance(arguments[0], int)
+    ):
         path, replaces = arguments[0], arguments[2] & os.O_TRUNC
     elif event == "os.rename":
         path, replaces = arguments[1], True
@@ -46,14 +49,6 @@ def _observe(event: str, arguments: tuple[Any, ...]) -> None:
 
 if "SIGNALBOX_CHECKPOINTS" in os.environ:
     sys.addaudithook(_observe)
-
-
-def _is_own(value: Any) -> bool:
-    """Whether the module, class or object is defined in the project."""
-    if not isinstance(value, types.ModuleType):
-        value = sys.modules.get((value if isinstance(value, type) else type(value)).__module__)
-    file = getattr(value, "__file__", None)
-    return file is not None and "/lib/python" not in file and "signalbox/" not in file
 
 
 def _is_in_transaction(value: Any) -> bool:
@@ -71,27 +66,12 @@ def _is_in_transaction(value: Any) -> bool:
         return False
 
 
-def _state(entry: os.stat_result) -> str:
-    return "directory" if stat.S_ISDIR(entry.st_mode) else f"{entry.st_size} {entry.st_mtime_ns}"
-
-
-def _listing() -> dict[str, str]:
-    """The entries below the task's directory, nearest first, without hidden directories."""
-    found: dict[str, str] = {}
-    directories = [_digest.HOME]
-    for directory in directories:
-        try:
-            for each in os.scandir(directory):
-                if each.is_dir(follow_symlinks=False):
-                    if each.name[0] == "." or each.name in _SKIPPED:
-                        continue
-                    directories.append(each.path)
-                found[each.path] = _state(each.stat(follow_symlinks=False))
-        except OSError:
-            continue
-        if len(found) > _ENTRIES_MAX:
-            break
-    return found
+@functools.lru_cache(maxsize=1000)
+def _named(function: Any) -> tuple[list[str], list[types.ModuleType], set[str]]:
+    """The names in the function's code, the modules of its helpers, and the names in those."""
+    own = _variables.names(function) if hasattr(function, "__code__") else set()
+    helpers = {name for each in _variables.reach(function)[1:] for name in _variables.names(each)}
+    return sorted(own), _variables.modules(function) if helpers else [], helpers
 
 
 class Effects:
@@ -100,16 +80,14 @@ class Effects:
     def __init__(self, function: Any, ignored: Collection[str]) -> None:
         self._function = function
         self._globals = getattr(function, "__globals__", {})
-        codes = [function.__code__] if hasattr(function, "__code__") else []
-        for code in codes:
-            codes += (each for each in code.co_consts if isinstance(each, types.CodeType))
-        self._names = sorted({name for code in codes for name in code.co_names})
+        self._names, self._among, of_helpers = _named(function)
+        self._of_helpers = _variables.Variables(self._among, of_helpers - {*ignored})
         self._slow: set[str] = set()
         self._before = {x: self._global(x) for x in self._names if x not in ignored}
         self._environment = dict(os.environ._data)  # type: ignore[attr-defined]
         self._modules = len(sys.modules)
         self._directory = os.getcwd()
-        self._entries = _listing()
+        self._entries = _variables.listing(_digest.HOME)
         self._paths: set[str] = set()
         self._token = _written.set((*_written.get(), self._paths))
 
@@ -121,7 +99,7 @@ class Effects:
         if _unchanged.get((self._function, name), 0) >= _CALLS_TO_TRUST:
             return id(value)
         started = time.monotonic()
-        if isinstance(value, (type, types.ModuleType)) and _is_own(value):
+        if isinstance(value, (type, types.ModuleType)) and _variables.is_own(value):
             found = [_content(vars(value).get(each)) for each in self._names]
         else:
             found = [_content(value)]
@@ -139,10 +117,17 @@ class Effects:
         if os.getcwd() != self._directory:
             return "it changes the working directory"
         for name, before in self._before.items():
-            if isinstance(before, list) and _unchanged.get((self._function, name), 0) >= _CALLS_TO_TRUST:
+            if (
+                isinstance(before, list)
+                and _unchanged.get((self._function, name), 0) >= _CALLS_TO_TRUST
+            ):
                 continue
             if self._global(name) != before:
                 return f"it changes {name}"
+        for variable in self._of_helpers.changed():
+            functions = (each for module in self._among for each in vars(module).values())
+            if _variables.reader(variable, self._function, functions, direct=True):
+                return f"it changes {variable.rpartition('.')[2]}"
         for name in self._slow:
             _unchanged[self._function, name] = _unchanged.get((self._function, name), 0) + 1
         return ""
@@ -153,9 +138,11 @@ class Effects:
         One in the task's directory has its exact state. Any other has its size, because other
         programs may append to it.
         """
-        now = _listing()
+        now = _variables.listing(_digest.HOME)
         found: dict[str, int | str] = {
-            path: now.get(path, "") for path in {*now, *self._entries} if now.get(path) != self._entries.get(path)
+            path: now.get(path, "")
+            for path in {*now, *self._entries}
+            if now.get(path) != self._entries.get(path)
         }
         paths = {os.fspath(each) for each in named if isinstance(each, os.PathLike)}
         texts = (x for x in named if isinstance(x, str) and len(x) < 1000 and "." in x)
@@ -177,7 +164,7 @@ def _has_imported(count: int) -> bool:
 
 def _content(value: Any) -> object:
     # A library's object, such as a logger or a session, changes its own caches.
-    is_data = type(value).__module__.partition(".")[0] in _DATA or _is_own(value)
+    is_data = type(value).__module__.partition(".")[0] in _DATA or _variables.is_own(value)
     return (is_data and not callable(value) and _digest.of(value)) or id(value)
 
 
@@ -193,7 +180,9 @@ def lost(files: dict[str, int | str]) -> str:
             if _size(path) < state or path in _replaced:
                 return path
         # Another attempt's directory does not count, even if it still exists.
-        elif not path.startswith(_digest.HOME + os.sep) or state != (_state(os.lstat(path)) if os.path.lexists(path) else ""):
+        elif not path.startswith(_digest.HOME + os.sep) or state != (
+            _variables.file_state(os.lstat(path)) if os.path.lexists(path) else ""
+        ):
             return path
     return ""
 

@@ -124,6 +124,7 @@ class Flow(Task):
     def __init__(self, function: Callable[..., Any], keys: Mapping[str, object]) -> None:
         super().__init__(function, {})
         self.given = keys
+        self.fn = function
 
     def as_job(self) -> Job:
         own = self._task()
@@ -140,7 +141,11 @@ class Flow(Task):
     def __call__(self, *args: Any, **kwargs: Any) -> Any:
         if active() is not None:
             return self._task()(*args, **kwargs)
-        return importlib.import_module("signalbox._futures").call_flow(self.function, args, kwargs)
+        futures = importlib.import_module("signalbox._futures")
+        return futures.call_flow(self.function, args, kwargs, self.given.get("retries", 0))
+
+    def with_options(self, **keys: object) -> Flow:
+        return Flow(self.function, {**self.given, **keys})
 
     def test(self, params: Any = None) -> Any:
         return self.as_job().test(params)

@@ -74,6 +74,8 @@ class Job(Generic[_P, _R_co]):
         """Runs the job in this process. `stubs` maps task names to fake results or functions."""
 
 class Flow(Task[_P, _R]):
+    fn: Callable[_P, _R]
+    def with_options(self, **keys: Any) -> Flow[_P, _R]: ...
     def as_job(self) -> Job[_P, _R]: ...
     def test(self, params: Mapping[str, object] | None = None) -> Outcome:
         """Runs the job in this process. Its steps are plain calls."""

@@ -6,11 +6,14 @@ import atexit
 import contextvars
 import inspect
 import os
+import re
 import sys
 import traceback
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from concurrent import futures
 from typing import Any, Generic, TypeVar
+
+from signalbox import _step
 
 _R = TypeVar("_R")
 
@@ -31,13 +34,15 @@ class Future(Generic[_R]):
         self._among = _unread.get(_unread_of_process)
         self._among[self] = None
 
-    def wait(self) -> None:
-        futures.wait([self._inner])
+    def wait(self, timeout: float | None = None) -> None:
+        futures.wait([self._inner], timeout)
 
-    def result(self) -> _R:
-        """Waits for the call, and returns its result or raises its exception."""
-        self.wait()
+    def result(self, timeout: float | None = None, raise_on_failure: bool = True) -> _R:
+        """Waits for the call, and returns its result. Its exception is raised, or else returned."""
+        error = self._inner.exception(timeout)
         self._among.pop(self, None)
+        if isinstance(error, Exception) and not raise_on_failure:
+            return error  # type: ignore[return-value]
         return self._inner.result()
 
 
@@ -48,8 +53,8 @@ class Futures(list[Future[_R]]):
         for each in self:
             each.wait()
 
-    def result(self) -> list[_R]:
-        return [each.result() for each in self]
+    def result(self, raise_on_failure: bool = True) -> list[_R]:
+        return [each.result(None, raise_on_failure) for each in self]
 
 
 class unmapped:
@@ -130,16 +135,51 @@ def finish(result: object) -> Any:
     return result
 
 
-def call_flow(function: Callable[..., Any], args: Any, kwargs: Any) -> Any:
-    """Calls a flow's function, and waits for the calls that it has submitted."""
+def call_flow(function: Callable[..., Any], args: Any, kwargs: Any, retries: Any) -> Any:
+    """Calls a flow's function with its retries, and waits for the calls that it has submitted."""
+    keys = retries if isinstance(retries, Mapping) else {"count": retries}
+    options = _step.Options(
+        function, retries=keys.get("count", 0), retry_delay=_seconds(keys.get("delay", 1))
+    )
+    args, kwargs = _step.resolved(options, args, kwargs)
+
+    def call() -> Any:
+        token = _unread.set({})
+        try:
+            return finish(function(*args, **kwargs))
+        finally:
+            _unread.reset(token)
+
+    async def awaited() -> Any:
+        import asyncio
+
+        token = _unread.set({})
+        try:
+            return await asyncio.to_thread(finish, await function(*args, **kwargs))
+        finally:
+            _unread.reset(token)
+
     if inspect.iscoroutinefunction(function):
-        return function(*args, **kwargs)
-    args, kwargs = resolved((args, kwargs))
-    token = _unread.set({})
-    try:
-        return finish(function(*args, **kwargs))
-    finally:
-        _unread.reset(token)
+        return _step.retried_later(options, awaited)
+    return _step.retried(options, call)
+
+
+def _seconds(delay: Any) -> float:
+    if isinstance(delay, str):
+        units = {"ms": 0.001, "s": 1, "m": 60, "h": 3600, "d": 86400}
+        return sum(int(n) * units[unit] for n, unit in re.findall(r"(\d+)(ms|[smhd])", delay))
+    return float(delay.total_seconds() if hasattr(delay, "total_seconds") else delay)
+
+
+def wait(calls: Iterable[Future[Any]]) -> None:
+    """Waits until all of these calls have ended."""
+    Futures(calls).wait()
+
+
+def as_completed(calls: Iterable[Future[_R]]) -> Iterator[Future[_R]]:
+    """Yields each call when it has ended."""
+    by_inner = {each._inner: each for each in calls}
+    return map(by_inner.__getitem__, futures.as_completed(by_inner))
 
 
 @atexit.register

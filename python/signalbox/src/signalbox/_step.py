@@ -49,7 +49,7 @@ _journals: dict[int, Journal] = {}
 _secrets: set[str] = set()
 
 
-class _Options:
+class Options:
     def __init__(
         self,
         function: Any,
@@ -104,7 +104,7 @@ class _Call:
 
     key: str
 
-    def __init__(self, options: _Options, args: Any, kwargs: Any) -> None:
+    def __init__(self, options: Options, args: Any, kwargs: Any) -> None:
         self.options, self.parent = options, _current.get()
         self.journal = _journal()
         self.arguments = options.arguments(args, kwargs)
@@ -171,7 +171,9 @@ class _Call:
         record = {"problem": "it always runs"} if self.options.always else self._record(result)
         if self.parent and self.options.always:
             self.parent.inner_problem = f"it calls {self.options.name}, which always runs"
-        elif self.parent and record.get("problem", "").startswith(("it changes", "it leaves", "it calls")):
+        elif self.parent and record.get("problem", "").startswith(
+            ("it changes", "it leaves", "it calls")
+        ):
             self.parent.inner_problem = f"it calls {self.options.name}, which has to run again"
         if not self.options.secret and _secrets and "result" in record:
             data = binascii.a2b_base64(record["result"])
@@ -223,6 +225,8 @@ def _journal() -> Journal:
     with _lock:
         if os.getpid() not in _journals:
             _step_log.install()
+            given = os.environ.get("SIGNALBOX_SECRET_VARIABLES", "").split()
+            _secrets.update(x for x in map(os.getenv, given) if x and len(x) >= _PART_CHARS_MIN)
             _journals[os.getpid()] = Journal()
         return _journals[os.getpid()]
 
@@ -273,7 +277,7 @@ def wrote(lines: bytes) -> None:
         call = call.parent
 
 
-def _begin(options: _Options, args: Any, kwargs: Any) -> _Call | None:
+def _begin(options: Options, args: Any, kwargs: Any) -> _Call | None:
     """None where a step is a plain call."""
     flow = sys.modules.get("signalbox._flow")
     if flow and flow.active():
@@ -287,7 +291,7 @@ def _begin(options: _Options, args: Any, kwargs: Any) -> _Call | None:
         raise SystemExit(f"cannot start the step {options.name}: {error}") from None
 
 
-def _delay(options: _Options, tries: int, error: Exception) -> float:
+def _delay(options: Options, tries: int, error: Exception) -> float:
     """The seconds until the next try. Raises the error if there is none."""
     if tries > options.retries:
         raise error
@@ -300,7 +304,29 @@ def _delay(options: _Options, tries: int, error: Exception) -> float:
     return options.retry_delay
 
 
-def _resolved(options: _Options, args: Any, kwargs: Any) -> Any:
+def retried(options: Options, call: Callable[[], Any]) -> Any:
+    tries = 0
+    while True:
+        tries += 1
+        try:
+            return call()
+        except Exception as error:  # noqa: BLE001 - _delay raises it
+            time.sleep(_delay(options, tries, error))
+
+
+async def retried_later(options: Options, call: Callable[[], Any]) -> Any:
+    import asyncio
+
+    tries = 0
+    while True:
+        tries += 1
+        try:
+            return await call()
+        except Exception as error:  # noqa: BLE001 - _delay raises it
+            await asyncio.sleep(_delay(options, tries, error))
+
+
+def resolved(options: Options, args: Any, kwargs: Any) -> Any:
     futures = sys.modules.get("signalbox._futures")
     if "wait_for" in kwargs and "wait_for" not in getattr(options.code, "co_varnames", ()):
         earlier = kwargs.pop("wait_for")
@@ -309,22 +335,16 @@ def _resolved(options: _Options, args: Any, kwargs: Any) -> Any:
     return futures.resolved((args, kwargs)) if futures else (args, kwargs)
 
 
-def _blocking(options: _Options) -> Any:
+def _blocking(options: Options) -> Any:
     # Not the innermost function, which a decorator such as `contextmanager` uses in its own way.
     is_lazy = bool(getattr(getattr(options.function, "__code__", 0), "co_flags", 0) & _GENERATOR)
 
     def run(args: Any, kwargs: Any) -> Any:
-        tries = 0
-        while True:
-            tries += 1
-            try:
-                result = options.function(*args, **kwargs)
-                return list(result) if is_lazy else result
-            except Exception as error:  # noqa: BLE001 - _delay raises it
-                time.sleep(_delay(options, tries, error))
+        whole = list if is_lazy else lambda result: result
+        return retried(options, lambda: whole(options.function(*args, **kwargs)))
 
     def call(*args: Any, **kwargs: Any) -> Any:
-        args, kwargs = _resolved(options, args, kwargs)
+        args, kwargs = resolved(options, args, kwargs)
         own = _begin(options, args, kwargs)
         if not own:
             result = run(args, kwargs)
@@ -339,20 +359,14 @@ def _blocking(options: _Options) -> Any:
     return call
 
 
-def _asynchronous(options: _Options) -> Any:
+def _asynchronous(options: Options) -> Any:
     import asyncio
 
-    async def run(args: Any, kwargs: Any) -> Any:
-        tries = 0
-        while True:
-            tries += 1
-            try:
-                return await options.function(*args, **kwargs)
-            except Exception as error:  # noqa: BLE001 - _delay raises it
-                await asyncio.sleep(_delay(options, tries, error))
+    def run(args: Any, kwargs: Any) -> Any:
+        return retried_later(options, lambda: options.function(*args, **kwargs))
 
     async def call(*args: Any, **kwargs: Any) -> Any:
-        args, kwargs = _resolved(options, args, kwargs)
+        args, kwargs = resolved(options, args, kwargs)
         own = _begin(options, args, kwargs)
         if not own:
             return await run(args, kwargs)
@@ -373,6 +387,28 @@ def _parallel(name: str, function: Any) -> Any:
         return getattr(_futures, name)(function, args, kwargs)
 
     return start
+
+
+class _Method:
+    """A step in a class. The `submit` and `map` of a bound function would not get the instance."""
+
+    def __init__(self, call: Any) -> None:
+        functools.update_wrapper(self, call)
+        self._call = call
+
+    def __call__(self, *args: Any, **kwargs: Any) -> Any:
+        return self._call(*args, **kwargs)
+
+    def __get__(self, instance: object, owner: object = None) -> Any:
+        if instance is None:
+            return self._call
+        bound = functools.partial(self._call, instance)
+        vars(bound).update(submit=_parallel("submit", bound), map=_parallel("map_over", bound))
+        vars(bound).update(
+            __name__=self._call.__name__,
+            with_options=lambda **more: self._call.with_options(**more).__get__(instance),
+        )
+        return bound
 
 
 if TYPE_CHECKING:
@@ -402,9 +438,9 @@ def step(function: Any = None, /, **keys: Any) -> Any:
         return functools.partial(step, **keys)
     for key in keys.keys() - set(_KEYS):
         raise TypeError(f"a step has no option {key}; it has {', '.join(_KEYS)}")
-    options = _Options(function, **keys)
+    options = Options(function, **keys)
     is_async = options.code and options.code.co_flags & _COROUTINE
     call = functools.wraps(function)(_asynchronous(options) if is_async else _blocking(options))
     vars(call).update(submit=_parallel("submit", call), map=_parallel("map_over", call))
-    call.with_options = lambda **more: step(function, **keys | more)  # type: ignore[attr-defined]
-    return call
+    vars(call).update(fn=function, with_options=lambda **more: step(function, **keys | more))
+    return _Method(call) if options.names[:1] == ("self",) else call

@@ -10,8 +10,9 @@ from collections.abc import Callable, Container, Iterator
 from typing import Any
 
 from signalbox._flow import JobError
+from signalbox._runtime import _variables
 
-from . import _references, _rewrite, _sources
+from . import _hazards, _references, _rewrite, _sources
 from ._conditions import Guard, Test
 from ._references import Value, tracer
 
@@ -90,6 +91,7 @@ class Branch:
         self.returns = False
         self.value: Any = None
         self.contents = contents(variables, names)
+        self.of_project = _variables.Variables(self.tracer.modules)
 
     def __enter__(self) -> None:
         self.left, self.tracer.last = None, self.start
@@ -114,6 +116,7 @@ class Branch:
                     f"a branch that depends on the run cannot change {name} in place; assign a new"
                     f" value, as in `{name} = [*{name}, item]`"
                 )
+        _hazards.check_branch(self.tracer, self.of_project)
         self.ends.append((variables, self.left, self.tracer.last))
 
     def switch(self, variables: dict[str, Any]) -> list[Any]:
@@ -157,8 +160,9 @@ def unchanged(function: Any, *args: Any) -> Any:
         with contextlib.suppress(ValueError):
             variables[name] = cell.cell_contents
     refuse_iterators(variables, list(variables))
-    before = contents(variables, ())
+    before, of_project = contents(variables, ()), _variables.Variables(tracer().modules)
     result = function(*args)
+    _hazards.check_branch(tracer(), of_project)
     for name, (held, _) in contents(variables, ()).items():
         if held != before[name][0]:
             raise JobError(f"an expression that depends on the run cannot change {name} in place")
@@ -255,8 +259,7 @@ def context(manager: Any) -> Any:
 def protected(catches: bool) -> Any:
     message = (
         "`try` cannot catch an error of the run; handle it inside the task, or give the task"
-        ' optional=True, or the next one when="any-failed". With @flow and @step instead of @job'
-        " and @task, any Python works"
+        ' optional=True, or the next one when="any-failed"'
         if catches
         else '`finally` does not run after a failed task; give this task when="always"'
     )

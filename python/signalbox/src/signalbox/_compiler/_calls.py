@@ -23,7 +23,7 @@ from signalbox import _flow
 from signalbox._flow import JobError
 from signalbox._runtime import _exchange, _outputs
 
-from . import _loops, _references, _rewrite, _sources
+from . import _loops, _references, _rewrite, _sources, _work
 from ._references import Value, inside, tracer
 
 # The functions without side effects, by module. An empty string means all of its functions.
@@ -127,6 +127,7 @@ def _call(function: Any, /, *args: Any, **kwargs: Any) -> Any:
         (args, kwargs, owner if isinstance(owner, (str, list, tuple, os.PathLike)) else None)
     ):
         _require_no_effect(function, owner)
+        _work.called(function, owner, args)
         return function(*args, **kwargs)
     return _with_values(function, owner, args, kwargs)
 

@@ -12,9 +12,20 @@ from typing import Any
 
 from signalbox import _flow
 from signalbox._flow import Job, JobError, Task
-from signalbox._runtime import _exchange
+from signalbox._runtime import _exchange, _variables
 
-from . import _branches, _calls, _gates, _loops, _maps, _misuse, _parameters, _sources
+from . import (
+    _branches,
+    _calls,
+    _gates,
+    _hazards,
+    _loops,
+    _maps,
+    _misuse,
+    _parameters,
+    _sources,
+    _work,
+)
 from ._conditions import Guard, Test, all_of
 from ._notation import Notation, dashed
 from ._references import Value, has_frame, hints, inside, require_table
@@ -49,6 +60,8 @@ class Step:
         """The loop that this task runs as an inline job, if any."""
         self.called: Job[..., Any] | None = None
         self.arguments: Any = None
+        self.passed: Mapping[str, Any] = {}
+        """The arguments as the job's function passed them."""
         self.keys: dict[str, Any] = {}
         self.mapped = self.may_skip = self.in_parallel = False
         self.line = 0
@@ -80,6 +93,8 @@ class Tracer(Notation):
         self.defaults: dict[str, Any] = dict(job.keys.get("defaults", {}))
         self.optional: set[str] = set()
         self.warnings: list[str] = []
+        self.hazards: dict[str, str] = {}
+        """For each warning code, the message that the job's runs get."""
         self.returned: Any = None
         self.has_code = False
         self.gates = _gates.Gates()
@@ -99,6 +114,7 @@ class Tracer(Notation):
         shared = {k: v for k, v in self._globals.items() if not k.startswith("__")}
         self._shared, self._contents = shared, _branches.contents(shared, [])
         self._read: set[str] = set()
+        self.modules = _variables.modules(_exchange.undecorated(job))
 
     def document(self) -> dict[str, Any]:
         with active(self):
@@ -106,42 +122,33 @@ class Tracer(Notation):
 
     def _document(self) -> dict[str, Any]:
         function, keys = self.job.function, dict(self.job.keys)
-        params: dict[str, Any] = {}
-        references = {}
-        types = hints(function)
         only_task = self.job.only_task
         if not only_task:
             _sources.check_job(_exchange.undecorated(function), self)
-        for name, each in inspect.signature(function).parameters.items():
-            hint = _parameters.type_of(types.get(name), each.default)
-            references[name] = Value("param", each.default, path=f"params.{name}", hint=hint)
-            timed = name in _parameters.TIMES and ("schedule" in keys or "on" in keys)
-            if not timed or each.default is not each.empty:
-                params[name] = _parameters.declaration(types.get(name), each.default)
-            declared = params.get(name)
-            # Otherwise an omitted list or object is empty, as compiled jobs expect.
-            if only_task and each.default is None and isinstance(declared, dict) and declared.get("type") in ("list", "object"):
-                params[name] = {**declared, "nullable": True, "default": "null"}
-                del params[name]["required"]
-            if each.default is None:
-                self.optional.add(f"${{params.{name}}}")
+        params, references, settings = _parameters.of(self, function, bool(only_task))
         environment = dict(os.environ)
         if not self.rewrites and not only_task:
             _misuse.check(_exchange.undecorated(function))
         call = only_task or (_calls.callee(function) if self.rewrites else function)
-        self.returned = self.job.trace(call, references)
+        variables = _variables.Variables(self.modules)
+        with _work.observed(self):
+            self.returned = self.job.trace(call, references)
         if self.error:
             raise self.error
+        if only_task:
+            self.returned._operands[0].arguments.call.update(settings)
         self._check_changes(environment)
+        _hazards.check_variables(self, variables.changed())
         summary = (inspect.getdoc(function) or "").partition("\n\n")[0].replace("\n", " ")
         head = {"name": self.job.name, **({"description": summary} if summary else {}), **keys}
         if self.version != 1:
             head = {"version": self.version, **head, **self._outputs(keys.get("outputs", {}))}
         else:
-            self._warn_of_order()
+            _hazards.check_order(self)
         if params:
             head["params"] = {**params, **keys.get("params", {})}
         document: dict[str, Any] = self.value(head, "job")
+        _hazards.record(self)
         self.finish()
         if self.steps:
             document["tasks"] = {**document.pop("tasks", {}), **self._tasks(None)}
@@ -176,19 +183,6 @@ class Tracer(Notation):
         if not (isinstance(result, Value) and result._tag == "result"):
             result = self.compute("return", result)
         return {"outputs": {**declared, "result": f"${{{result._path}}}"}}
-
-    def _warn_of_order(self) -> None:
-        needed = {name for step in self.steps.values() for name in step.keys.get("needs", ())}
-        steps = [step for step in self.steps.values() if not step.in_parallel]
-        for first, second in zip(steps, steps[1:]):  # noqa: RUF007 - Python 3.9 lacks it.
-            is_unordered = first.name not in needed and not {"if", "when"} & set(second.keys)
-            if is_unordered and not second.keys.get("needs") and first.task is not second.task:
-                self.warn(
-                    f"{first.name} and {second.name} run in parallel. To run calls in order, use"
-                    " job-version = 2; otherwise put them in `with job.parallel():`",
-                    second.line,
-                )
-                return
 
     def line(self) -> int:
         frames = (each for each, _ in traceback.walk_stack(sys._getframe()))
@@ -226,7 +220,9 @@ class Tracer(Notation):
         has_files = has_frame(hint) or "serializer" in keys
         if keys.get("container") and "artifacts" not in keys and has_files:
             keys["artifacts"] = _exchange.RESULTS
-        return self._add(task.function.__name__, keys, hint, task, arguments)
+        result = self._add(task.function.__name__, keys, hint, task, arguments)
+        result._operands[0].passed = arguments
+        return result
 
     def add_loop(self, body: Any, keys: Mapping[str, Any], needs: set[str]) -> Step:
         before = self.last

@@ -24,10 +24,10 @@ from unittest import mock
 
 from signalbox import _compile, _keys
 from signalbox._flow import Job, JobError, Task, finished
-from signalbox._runtime import _exchange, _expressions, _outputs, _release05
+from signalbox._runtime import _exchange, _expressions, _outputs, _release05, _sharing
 from signalbox._runtime._typed import tagged
 
-from . import _directories, _gates, _graph, _maps, _parameters, _sources
+from . import _directories, _gates, _graph, _hazards, _maps, _parameters, _sources
 from ._arguments import Arguments
 from ._directories import Files
 from ._graph import Step
@@ -151,13 +151,16 @@ class _Run:
     def _iterate(self, step: Step, items: list[Any]) -> None:
         results = []
         self.starts[step.body] = dict(self.passed[step.name])
-        for item in items:
+        for at, item in enumerate(items):
             self.values["params." + step.body.param] = json.dumps(item)
             self.run(step.body)
             for inner in step.body.steps():
                 self.passed[step.name].update(self.passed[inner.name])
                 self.named[step.name].update(self.named.get(inner.name, {}))
                 if self.states[inner.name] == "failed":
+                    if at + 1 < len(items) and step.keys.get("at-most") == 1:
+                        self.outcome.warning_codes.append(_hazards.LOOP)
+                        print(f"warning [{_hazards.LOOP}]: {_hazards.STOPPED}", file=sys.stderr)
                     raise self.error or AssertionError
             path = step.body.result and step.body.result.path(_outputs.ITEM)
             results.append(self.values.get(path))
@@ -308,7 +311,14 @@ class _Run:
                 ' gets its values. If the new ones are right, set rules="0.6" in @job',
             )
         files = _outputs.Files(str(home), step.name)
-        watch = _outputs.Watch(arguments if self.tracer.version > 1 else {}, files)
+        call = _expressions.settings(params)
+        watch = _outputs.Watch(arguments if self.tracer.version > 1 else {}, files, call)
+        later = [
+            x.task
+            for x in self.tracer.steps.values()
+            if x.task and (x.name not in self.states or x.loop)
+        ]
+        sharing = _sharing.Watch(task, later, None if self.assets is None else str(home))
         stub = self.stubs.get(step.name, task.function)
         result = stub(**arguments) if callable(stub) else stub
         if inspect.iscoroutine(result):
@@ -318,8 +328,9 @@ class _Run:
         result = list(result) if is_lazy else result
         lists = re.findall(rf"tasks\.{re.escape(step.name)}\.(\w+)", self.loops)
         watch.ended(result)
-        call = _expressions.settings(params)
         outputs = _outputs.of(task, iter(result) if is_lazy else result, files, lists, call)
+        kept = resolver.resolve(step.keys.get("artifacts", []))
+        sharing.ended([kept] if isinstance(kept, str) else kept, params, outputs)
         return result, {name: json.loads(each) for name, each in outputs.items()}
 
     def _stub(self, step: Step, resolver: Resolver, home: Path) -> tuple[Any, dict[str, Any]]:
@@ -439,6 +450,7 @@ def _run(job: Job[..., Any], params: Mapping[str, Any], stubs: Mapping[str, Any]
         raise JobError(f"the job has no parameter {', '.join(sorted(unknown))}")
     with tempfile.TemporaryDirectory() as scratch:
         run = _Run(tracer, Path(scratch), stubs, _assets(document, file, tracer.version))
+        run.outcome.warning_codes += tracer.hazards
         run.params = document.get("params", {})
         run.values = _parameter_values(run.params, own)
         variables = {"SIGNALBOX_PARAM_" + k[7:]: text_of(v) for k, v in run.values.items()}

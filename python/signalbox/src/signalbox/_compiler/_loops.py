@@ -11,9 +11,9 @@ from collections.abc import Callable, Iterator, Mapping
 from typing import TYPE_CHECKING, Any
 
 from signalbox._flow import JobError
-from signalbox._runtime import _outputs
+from signalbox._runtime import _outputs, _variables
 
-from . import _branches, _maps, _references
+from . import _branches, _hazards, _maps, _references
 from ._conditions import Guard, Test
 from ._references import Value, tracer
 
@@ -47,6 +47,9 @@ class Loop:
 
     def steps(self) -> list[Step]:
         return [each for each in self.tracer.steps.values() if each.loop is self]
+
+    def is_sequential(self) -> bool:
+        return self._parallel is None
 
     def contains(self, step: Step) -> bool:
         loop = step.loop
@@ -189,6 +192,7 @@ class For:
         _branches.refuse_iterators(variables, used)
         self.loop = Loop(self.items)
         self.before, self.names = variables, names
+        self.of_project = _variables.Variables(tracer().modules)
         self.contents = _branches.contents(variables, names)
         own = variables.get(collected)
         holders = [x for x, (ids, _) in self.contents.items() if id(own) in ids]
@@ -213,6 +217,8 @@ class For:
                 f"a loop over {self.items!r} cannot change {name} in place; append to one list,"
                 " or move the loop into a task"
             )
+        _hazards.check_branch(tracer(), self.of_project)
+        _hazards.check_loop(tracer(), self.loop.steps(), self.loop.is_sequential())
         if self.start is not None and self.collected.added:
             return [*self._unknown(), self.collected.end(self.start)]
         self.loop.end()

@@ -2,19 +2,22 @@
 
 from __future__ import annotations
 
+import ast
 import datetime as dt
 import enum
 import inspect
 import os
 import re
 import typing
+from decimal import Decimal
 from pathlib import Path
 from typing import Any
 
 from signalbox._flow import JobError
 from signalbox._runtime import _exchange
 
-from ._references import has_fields, is_list, item_type
+from . import _sources
+from ._references import Value, has_fields, hints, is_list, item_type
 
 TIMES = ("tick", "window_start", "window_end", "window_date")
 TYPES: dict[object, str] = {
@@ -28,6 +31,66 @@ TYPES: dict[object, str] = {
     dt.timedelta: "duration",
     dict: "object",
 }
+
+
+def of(tracer: Any, function: Any, is_flow: bool) -> tuple[dict[str, Any], ...]:
+    """Returns the parameters' declarations and placeholders, and the settings of a flow's task."""
+    declared: dict[str, Any] = {}
+    references, types = {}, hints(function)
+    settings: dict[str, list[str]] = {}
+    computed = _computed_defaults(_exchange.undecorated(function)) if is_flow else ()
+    for name, each in inspect.signature(function).parameters.items():
+        hint, default = types.get(name), each.default
+        if is_flow and each.kind in (each.VAR_POSITIONAL, each.VAR_KEYWORD):
+            continue
+        if name in computed:
+            # A default such as today's date is computed in each run, as the flow is imported.
+            hint, default = (
+                type_of(hint, default) or (type(default) if type(default) in TYPES else None),
+                None,
+            )
+            settings.setdefault("defaulted", []).append(name)
+        if is_flow and hint is None and (default is None or default is each.empty):
+            settings.setdefault("untyped", []).append(name)
+        references[name] = Value(
+            "param", default, path=f"params.{name}", hint=type_of(hint, default)
+        )
+        is_timed = name in TIMES and ("schedule" in tracer.job.keys or "on" in tracer.job.keys)
+        if not is_timed or each.default is not each.empty:
+            own = declared[name] = declaration(hint, default)
+            # Otherwise an omitted list or object is empty, as compiled jobs expect.
+            if (
+                is_flow
+                and default is None
+                and isinstance(own, dict)
+                and own.get("type") in ("list", "object")
+            ):
+                declared[name] = {**own, "nullable": True, "default": "null"}
+                del declared[name]["required"]
+        if default is None:
+            tracer.optional.add(f"${{params.{name}}}")
+    return declared, references, settings
+
+
+def _computed_defaults(function: Any) -> set[str]:
+    """The arguments whose default is not a literal."""
+    node = _sources.definition(function)
+    if node is None:
+        return set()
+    positional = [*node.args.posonlyargs, *node.args.args][::-1]
+    pairs = [
+        *zip(positional, node.args.defaults[::-1]),
+        *zip(node.args.kwonlyargs, node.args.kw_defaults),
+    ]
+    return {name.arg for name, default in pairs if default and not _is_literal(default)}
+
+
+def _is_literal(node: ast.expr) -> bool:
+    try:
+        ast.literal_eval(node)
+    except (TypeError, ValueError):
+        return False
+    return True
 
 
 def type_of(hint: Any, default: object) -> Any:
@@ -61,6 +124,8 @@ def declaration(hint: Any, default: object) -> object:
     elif default is not inspect.Parameter.empty:
         # A dict default is user data, so its keys must not be converted like job file keys.
         written = Literal(default) if kind in ("object", "list") else default
+        if isinstance(default, float) and "e" in repr(default):
+            written = f"{Decimal(repr(default)):f}"  # A parameter's number has no exponent.
         return {**declared, "default": written} if declared else default
     return declared or {"type": "text"}
 

@@ -47,7 +47,7 @@ def unpack(value: Any, count: int) -> Any:
 
 def repeats(test: Any) -> Any:
     if isinstance(test, Value):
-        raise JobError("`while` cannot depend on the run; put it into a task, or use `repeat`, or @flow and @step")
+        raise JobError("`while` cannot depend on the run; put it into a task, or use `repeat`")
     return test
 
 

@@ -298,7 +298,8 @@ def warn(code: str, text: str) -> None:
 
 def _is_scalar(hint: Any, kind: str) -> bool:
     names = ("bool", "str", "int", "float", "Decimal", "UUID", "Path", "timedelta")
-    return kind in names or hasattr(hint, "__members__") or hasattr(hint, "fromisoformat")
+    is_plain = isinstance(hint, type) and issubclass(hint, (str, int, float))
+    return is_plain or kind in names or hasattr(hint, "__members__") or hasattr(hint, "fromisoformat")
 
 
 def _duration(timedelta: Any, text: str) -> Any:

@@ -70,7 +70,24 @@ def _arguments(
             converted[name] = evaluator.decode(data)
         else:
             converted[name] = _as_annotated(function, name, data, evaluator)
+    for name in call.get("untyped", ()):
+        converted[name] = _as_written(converted[name])
+    for name in call.get("defaulted", ()):
+        if converted[name] is None:
+            del converted[name]
     return converted
+
+
+def _as_written(text: Any) -> Any:
+    """Reads a flow's parameter that has no type. A text that is not exactly JSON stays text."""
+    try:
+        value = json.loads(text)
+    except (TypeError, ValueError):
+        return text
+    is_exact = isinstance(value, (list, dict)) or (
+        json.dumps(value) == text and text[0] not in '"NI'
+    )
+    return value if is_exact else text
 
 
 def _as_annotated(function: Any, name: str, data: Any, evaluator: Evaluator) -> Any:

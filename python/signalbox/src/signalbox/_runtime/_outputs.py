@@ -11,7 +11,7 @@ import os
 import sys
 from collections.abc import Iterable, Iterator, Mapping
 
-from . import _typed
+from . import _typed, _variables
 from ._exchange import (
     RESULTS,
     ExchangeError,
@@ -139,7 +139,12 @@ def _size(path: str) -> int:
 class Watch:
     """Detects changed arguments. Changed files go to later tasks; other changes log a warning."""
 
-    def __init__(self, arguments: Mapping[str, Any], files: Files) -> None:
+    def __init__(self, arguments: Mapping[str, Any], files: Files, call: Mapping[str, Any]) -> None:
+        # For the arguments that a later task gets too: that task, and the value's state.
+        self.shared = {
+            name: (other, _variables.state(arguments.get(name)))
+            for name, other in call.get("shared", {}).items()
+        }
         self.files = files
         self.arguments = arguments
         self.shapes = {name: _shape(each) for name, each in arguments.items()}
@@ -163,6 +168,14 @@ class Watch:
         for path, before in self.listings.items():
             if self._listing(path) != before:
                 self.files.pass_on(path)
+        for name, (other, state) in self.shared.items():
+            if _variables.state(self.arguments.get(name)) != state:
+                self.shapes.pop(name)
+                warn(
+                    "python.changed-argument",
+                    f"the task has changed its argument {name}, but {other} gets the unchanged"
+                    " value; return it and pass that on, or use @flow and @step",
+                )
         for name, before in self.shapes.items():
             if result is None and _shape(self.arguments[name]) != before:
                 warn(

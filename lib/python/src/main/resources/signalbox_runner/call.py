@@ -14,9 +14,9 @@ TYPE_CHECKING = False
 if TYPE_CHECKING:
     from typing import Any, NoReturn
 
-    from signalbox._runtime import _exchange, _expressions, _outputs
+    from signalbox._runtime import _exchange, _expressions, _outputs, _sharing
 else:
-    from . import _exchange, _expressions, _outputs
+    from . import _exchange, _expressions, _outputs, _sharing
 
 # Result files in a shared directory expire at this age. A retry refetches them from the cluster.
 _RESULT_SECONDS_MAX = 7 * 24 * 3600
@@ -38,11 +38,18 @@ def run(options: Options, params: Params) -> None:
                 _report_difference(function, params, home, arguments)
             name_of_files = "-".join(os.environ.get("SIGNALBOX_" + x, "") for x in ("RUN", "TASK"))
             files = _outputs.Files(home, name_of_files, options.get("no-results", ""))
-            watch = _outputs.Watch(arguments if "version" in settings else {}, files)
+            watch = _outputs.Watch(arguments if "version" in settings else {}, files, settings)
+            # A task of a YAML job, or of a flow, is not written as if it shared anything.
+            is_shared = type(function).__name__ == "Task"
+            own = home if "artifacts" in options else None
+            sharing = _sharing.Watch(function, None, own) if is_shared else None
             result = _finished(_call(function, arguments))
             watch.ended(result)
             lists = options.get("lists", "").split(",")
-            _write(_outputs.of(function, result, files, lists, settings | {"origin": origin}), home)
+            outputs = _outputs.of(function, result, files, lists, settings | {"origin": origin})
+            if sharing:
+                sharing.ended(options.get("artifacts", "").splitlines(), params, outputs)
+            _write(outputs, home)
         except _exchange.ExchangeError as error:
             _fail(str(error))
 

@@ -19,6 +19,7 @@ try:
 except ImportError:
     from hashlib import blake2b
 
+CACHE = "~/.cache/signalbox/python"
 LOCK_FILES = ("uv.lock", "pylock.toml", "poetry.lock", "pdm.lock")
 
 
@@ -110,7 +111,7 @@ def cache() -> str:
         try:
             # Raises for a UID without an account, whose HOME is new in each attempt.
             pwd.getpwuid(os.getuid())
-            directory = os.path.expanduser("~/.cache/signalbox/python")
+            directory = os.path.expanduser(CACHE)
             os.makedirs(directory, 0o700, exist_ok=True)
         except (KeyError, OSError):
             parent = "/var/tmp" if os.access("/var/tmp", os.W_OK) else "/tmp"

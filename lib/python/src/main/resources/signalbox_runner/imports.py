@@ -30,7 +30,7 @@ def roots(module: str) -> list[str]:
 
 
 def libraries(module: str) -> list[str]:
-    """The libraries to preload for a module name or file. Empty to start a fresh interpreter."""
+    """The libraries to preload for a module name or file. Empty if that may be unsafe."""
     places = roots(module)
     entries = {name.partition(".")[0] for place in places for name in os.listdir(place)}
     pending = [module] if module.endswith(".py") else _files(module, places)

@@ -25,9 +25,9 @@ import sys
 import time
 
 try:
-    from _blake2 import blake2s  # type: ignore[import-not-found,unused-ignore]
+    from _blake2 import blake2b  # type: ignore[import-not-found,unused-ignore]
 except ImportError:
-    from hashlib import blake2s
+    from hashlib import blake2b
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -56,13 +56,14 @@ class Launcher:
         """`mark`, `argv` and `env` start the interpreter. `code` is hashed into its address."""
         self.mark, self.argv, self.env = mark, argv, env
         supervisor = os.environ.get("SIGNALBOX_ATTEMPT", "").rpartition("-")[0]
-        owner = blake2s(f"{os.getuid()} {supervisor}".encode(), digest_size=8).hexdigest()
+        owner = blake2b(f"{os.getuid()} {supervisor}".encode(), digest_size=8).hexdigest()
         self.prefix = f"signalbox-{kind}-{owner}-"
         # Attempts share an interpreter only if they agree on everything that a fork inherits.
         os.umask(umask := os.umask(0o077))
         limits = [resource.getrlimit(each) for each in range(resource.RLIMIT_RTTIME)]
         inherited = (mark, sorted(env.items()), umask, limits, os.getgid(), os.getgroups())
-        self.address = f"\0{self.prefix}{blake2s(ascii(inherited).encode() + code).hexdigest()}"
+        digest = blake2b(ascii(inherited).encode() + code, digest_size=32).hexdigest()
+        self.address = f"\0{self.prefix}{digest}"
 
     def run(self, arguments: object) -> tuple[int, int | None] | None:
         """Returns the task's wait status and result, or None if none of its code has run."""

@@ -17,6 +17,8 @@ TYPE_CHECKING = False
 if TYPE_CHECKING:
     from typing import Any, NoReturn
 
+_versions: dict[int, str] = {}
+
 
 class Terminated(BaseException):
     """The task has timed out or was cancelled. `except Exception` does not catch it."""
@@ -53,18 +55,25 @@ def supply(sdk: dict[str, str]) -> None:
         sys.meta_path.append(_Finder("signalbox", find))
 
 
+def version_of(sdk: dict[str, str]) -> str:
+    from . import environment
+
+    if id(sdk) not in _versions:
+        _versions[id(sdk)] = environment.fingerprint(sorted(sdk.items()))
+    return _versions[id(sdk)]
+
+
 def _unpacked(sdk: dict[str, str]) -> str:
     """Writes the SDK into a directory, so that the task's child processes can import it too."""
     from . import environment
 
-    version = environment.fingerprint(sorted(sdk.items()))
     try:
         parent = environment.cache()
     except (OSError, ValueError):
         import tempfile
 
         parent = tempfile.mkdtemp()
-    directory = f"{parent}/.sdk-{version}"
+    directory = f"{parent}/.sdk-{version_of(sdk)}"
     if not os.path.isdir(directory):
         import shutil
 

@@ -14,7 +14,7 @@ import os
 import resource
 import sys
 
-from . import INSIDE, Options, Params, imports, interpreter, main
+from . import INSIDE, Options, Params, environment, imports, interpreter, main
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -32,6 +32,8 @@ _MODULES = {
     "pandas": "pandas pyarrow.parquet pyarrow.dataset pyarrow.pandas_compat"
     " pandas.core.arrays.arrow.extension_types",
 }
+# The standard modules that steps need.
+_OF_STEPS = ("_pickle", "binascii", "contextvars")
 # The directory of an editable installation while SIGNALBOX_PROJECT is not set; see project.py.
 _NO_PROJECT = "/nonexistent"
 
@@ -44,10 +46,9 @@ def delegate(python: str, options: Options, params: Params) -> None:
         return
     module = options["target"].partition(":")[0]
     try:
-        libraries = imports.libraries(module)
-        if not libraries:
-            return
-        launcher = _launcher(python, libraries, *map(int, offer.split()))
+        if not os.path.isdir(os.path.expanduser(environment.CACHE)):
+            environment.cache()  # Lets later launchers load their bytecode.
+        launcher = _launcher(python, imports.libraries(module), *map(int, offer.split()))
     except (OSError, ValueError):
         return
     if ended := launcher.run((os.fsencode(sys.argv[0]), imports.roots(module), options, params)):
@@ -68,7 +69,8 @@ def _launcher(python: str, libraries: list[str], mark: int, idle_ms: int) -> int
     # PATH matters only for a relative `python`. An absolute path identifies the installation.
     path = None if os.path.isabs(python) else os.environ.get("PATH")
     code = ascii((argv, path)).encode() + runner
-    launcher = interpreter.Launcher("python", mark, argv, env, code)
+    # The kinds have separate limits, so that small interpreters do not displace those that save most.
+    launcher = interpreter.Launcher("python" if libraries else "plain", mark, argv, env, code)
     launcher.stdin, launcher.wait_s = runner, min(launcher.wait_s, idle_ms / 1000)
     return launcher
 
@@ -94,7 +96,8 @@ def serve(sdk: dict[str, str], fresh: set[str]) -> None:
     for name in importer.sources:
         if name.startswith(("signalbox_runner._", "signalbox_runner.call")):
             __import__(name)
-    can_fork = _load(libraries)
+    can_fork = _load(libraries) and not _is_customized()
+    _prepare_runner(sdk)
     loaded, installed = set(sys.modules), _installed()
     preloaded = {name.partition(".")[0] for name in loaded - fresh}
 
@@ -117,6 +120,30 @@ def serve(sdk: dict[str, str], fresh: set[str]) -> None:
     connection.close()
     main(sdk, "python", options, params, [])
     _exit_quickly(loaded)
+
+
+def _prepare_runner(sdk: dict[str, str]) -> None:
+    """Does the work that each task would repeat."""
+    import faulthandler
+
+    from . import process
+
+    for name in _OF_STEPS:
+        __import__(name)
+    process.version_of(sdk)
+    # The first call loads a shared library.
+    faulthandler.enable()
+    faulthandler.disable()
+
+
+def _is_customized() -> bool:
+    """Whether Python's start has run a hook that may depend on the task's variables."""
+    for name in ("sitecustomize", "usercustomize"):
+        if path := getattr(sys.modules.get(name), "__file__", None):
+            with open(path, "rb") as file:
+                if b"environ" in (text := file.read()) or b"getenv" in text:
+                    return True
+    return False
 
 
 def _installed() -> list[object]:

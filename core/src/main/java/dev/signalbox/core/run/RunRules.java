@@ -5,6 +5,7 @@ import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.value.Values;
+import dev.signalbox.core.warning.Warning;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -204,15 +205,16 @@ public final class RunRules {
   /** A failed attempt's warnings stay in its log, because its work is repeated or reported. */
   private void warn(int task, Outcome outcome) {
     TaskSpec spec = run.taskSpec(task);
-    if (!outcome.warnings().isEmpty()
+    List<Warning> all = new ArrayList<>(PythonHazards.of(run, task));
+    all.addAll(outcome.warnings());
+    if (!all.isEmpty()
         && context.rules().flow().recordsWarnings()
         && (outcome.state() == AttemptState.SUCCEEDED
             || StrictRuns.hasFailed(outcome)
             || spec.get(TaskOption.EXIT_CODES).skip().contains(outcome.exitCode()))) {
       Submission warned =
           RunMetadata.warnedByTasks(
-              run.submission(),
-              outcome.warnings().stream().map(each -> each.in(spec.name())).toList());
+              run.submission(), all.stream().map(each -> each.in(spec.name())).toList());
       emit(new RunEvent.TaskWarned(run.id(), task, warned.origin().details()));
     }
   }

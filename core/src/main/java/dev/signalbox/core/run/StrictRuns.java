@@ -32,7 +32,9 @@ public final class StrictRuns {
    * The error that keeps the task from starting. Tasks that handle a failure or clean up still run.
    */
   public static Optional<String> beforeStart(Run run, int task) {
-    return problem(run).filter(_ -> !cleansUp(run, task));
+    return problem(run)
+        .or(() -> of(run, task).violation(PythonHazards.of(run, task)).map(Strictness::error))
+        .filter(_ -> !cleansUp(run, task));
   }
 
   private static boolean cleansUp(Run run, int task) {

@@ -231,7 +231,8 @@ public final class SpecCheck {
       require(
           task.action() instanceof Action.Command
               || task.action() instanceof Action.Script
-              || task.action() instanceof Action.Python,
+              || task.action() instanceof Action.Python
+              || task.action() instanceof Action.Loop,
           ".checkpoints",
           "is only for a command, a script or a Python task");
     }

@@ -82,8 +82,7 @@ record AirflowReport(
       all =
           joined(
               section("Not imported:", commonest(problems)),
-              section(
-                  "Differences from Airflow:", commonest(notes(false)).map(AirflowReport::cut)),
+              section("Differences from Airflow:", commonest(notes(false)).map(AirflowReport::cut)),
               section(
                   "Notes:",
                   commonest(notes(true).stream().filter(each -> each.dag().isEmpty()).toList())

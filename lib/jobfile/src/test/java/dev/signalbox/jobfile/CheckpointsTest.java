@@ -125,6 +125,15 @@ class CheckpointsTest {
   }
 
   @Test
+  void eachItemOfALoopHasItsOwn() {
+    job.submit("tasks: {m: {script: x, checkpoints: true, for-each: [a, b], at-most: 2}}");
+    job.apply(new StoreCheckpoints(job.key("m.a"), 0, Map.of("n", "1")));
+    Run run = job.run();
+    assertThat(Checkpoints.of(run, run.spec().indexOf("m.a")).count()).isEqualTo(1);
+    assertThat(Checkpoints.of(run, run.spec().indexOf("m.b")).count()).isZero();
+  }
+
+  @Test
   void aContainerCannotHaveThem() {
     assertThat(JobDriver.read("{script: x, checkpoints: true, container: alpine}").toString())
         .contains("does not work in a container");

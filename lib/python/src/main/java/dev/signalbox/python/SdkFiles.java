@@ -7,7 +7,15 @@ import java.util.stream.Stream;
 public final class SdkFiles {
   /** The modules that pass values between tasks. The runner has its own copy of them. */
   static final List<String> RUNTIME =
-      List.of("_exchange", "_expressions", "_outputs", "_release05", "_typed", "_typed_tables");
+      List.of(
+          "_exchange",
+          "_expressions",
+          "_outputs",
+          "_release05",
+          "_sharing",
+          "_typed",
+          "_typed_tables",
+          "_variables");
 
   private static final List<String> COMPILER =
       List.of(
@@ -18,6 +26,7 @@ public final class SdkFiles {
           "_directories",
           "_gates",
           "_graph",
+          "_hazards",
           "_local",
           "_loops",
           "_maps",
@@ -28,7 +37,8 @@ public final class SdkFiles {
           "_resolver",
           "_rewrite",
           "_sources",
-          "_syntax");
+          "_syntax",
+          "_work");
 
   /** The files that a task needs. */
   static final List<String> OF_TASKS =
@@ -39,6 +49,8 @@ public final class SdkFiles {
           "_flow.py",
           "_futures.py",
           "_journal.py",
+          "_runtime/__init__.py",
+          "_runtime/_variables.py",
           "_step.py",
           "_step_log.py",
           "checkpoint.py",
@@ -52,6 +64,7 @@ public final class SdkFiles {
               subpackage("_compiler", COMPILER),
               subpackage("_runtime", RUNTIME))
           .flatMap(files -> files)
+          .distinct()
           .toList();
 
   private SdkFiles() {}

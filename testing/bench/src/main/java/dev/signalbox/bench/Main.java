@@ -130,6 +130,8 @@ public final class Main {
     all.put("python", PythonTasks::all);
     all.put("pipelines", PythonPipelines::compare);
     all.put("python_map", PythonPipelines::scaling);
+    all.put("python_chain", DurableSteps::tasks);
+    all.put("steps", DurableSteps::steps);
     all.put("dbt_large", LargeDbtProject::all);
     all.put("airflow_chain", AirflowChain::all);
     all.put("log-tail", LogTails::all);

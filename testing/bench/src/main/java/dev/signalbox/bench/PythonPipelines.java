@@ -72,7 +72,7 @@ final class PythonPipelines {
     try (BenchServer server = BenchServer.startFrom(bench.build, BenchServer.newDataDir());
         BenchCluster cluster = BenchCluster.startFrom(bench.build, "--bootstrap=" + bootstrap)) {
       Build single = bench.build.with("SIGNALBOX_SERVER", server.afterWarmUp().address());
-      Build secured = bench.admin(cluster, bootstrap);
+      Build secured = admin(bench.build, cluster, bootstrap);
       awaitPort(prefect, port);
       List<Figure> figures = new ArrayList<>();
       for (String job : List.of("chain", "mapped")) {
@@ -126,7 +126,8 @@ final class PythonPipelines {
     return new Figure(name, ours, "s", theirs, baseline, "none", true);
   }
 
-  private Build admin(BenchCluster cluster, Path bootstrap) throws Exception {
+  /** A client of a secured cluster, whose tasks run as the servers' user. */
+  static Build admin(Build build, BenchCluster cluster, Path bootstrap) throws Exception {
     for (BenchServer server : cluster.servers()) {
       server.afterWarmUp();
     }

@@ -35,7 +35,7 @@ record Settings(List<String> flags, long steps, Bug bug, @Nullable FeatureLevel 
       Stream.of(
               TARGETS,
               MODELS,
-              List.of("--only", "--trace"),
+              List.of("--checkpoints", "--only", "--trace"),
               Stream.of(Trait.values()).map(Trait::flag).toList())
           .flatMap(List::stream)
           .toList();

@@ -11,6 +11,7 @@ import dev.signalbox.sim.system.Machine;
 import dev.signalbox.sim.system.Target;
 import dev.signalbox.sim.upgrade.UpgradeComparison;
 import dev.signalbox.sim.workload.Administrator;
+import dev.signalbox.sim.workload.CheckpointWriters;
 import dev.signalbox.sim.workload.Clients;
 import dev.signalbox.sim.workload.DatasetClients;
 import dev.signalbox.sim.workload.FlowClients;
@@ -80,6 +81,9 @@ final class Simulation {
           List.of(new Clients(target), new JobClients(target), new FlowClients(target)));
       if (checker.scenario().has(Trait.DATASETS)) {
         workloads.add(new DatasetClients(target));
+      }
+      if (settings.has("--checkpoints")) {
+        workloads.add(new CheckpointWriters(target));
       }
       if (target instanceof Machine machine) {
         workloads.add(new ScriptedWorkers(machine));

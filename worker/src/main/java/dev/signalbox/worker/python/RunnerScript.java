@@ -101,6 +101,10 @@ public final class RunnerScript {
               + ResultFiles.DIRECTORY
               + "\"");
     }
+    if (task instanceof Action.Python && resolved.workdir().isEmpty()) {
+      // The runner warns of files that the task leaves in its own directory for another task.
+      options.put("artifacts", String.join("\n", resolved.files().artifacts()));
+    }
     if (DbtState.isIn(written)) {
       options.put("has-state", "true");
     }

@@ -31,6 +31,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -50,6 +51,9 @@ final class AttemptLookups {
   private static final int CONNECTIONS_MAX = 256;
   private static final long RETRY_MS = 1_000;
   private static final Pattern STORE = Pattern.compile("store(-secret)? ([0-9]{1,9})");
+
+  /** Names the task's variables that have a secret, so that steps encrypt results with one. */
+  private static final String SECRET_VARIABLES = "SIGNALBOX_SECRET_VARIABLES";
 
   private record Client(
       AttemptKey key, Engine engine, String token, String proof, AttemptCheckpoints checkpoints) {}
@@ -80,11 +84,21 @@ final class AttemptLookups {
     }
     // A variable, because a secret file would move the assets of every Python task into memory.
     if (hasCheckpoints(attempt, engine)) {
-      told = told.withVariable(Checkpoints.VARIABLE, register(attempt, engine).strip());
+      told =
+          told.withVariable(SECRET_VARIABLES, secretVariables(order, attempt.key()))
+              .withVariable(Checkpoints.VARIABLE, register(attempt, engine).strip());
     }
     return task.get(TaskOption.CHECKPOINTS)
         ? told.withVariable("SIGNALBOX_CLI", System.getProperty("signalbox.launcher", "signalbox"))
         : told;
+  }
+
+  private String secretVariables(AttemptOrder order, AttemptKey key) {
+    List<String> masked = masks.of(key);
+    return order.task().env().entrySet().stream()
+        .filter(each -> masked.stream().anyMatch(each.getValue()::contains))
+        .map(Map.Entry::getKey)
+        .collect(Collectors.joining(" "));
   }
 
   private static boolean hasCheckpoints(WorkerPort.Held attempt, Engine engine) {

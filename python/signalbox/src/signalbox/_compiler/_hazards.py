@@ -1,0 +1,116 @@
+"""Finds where a compiled job would silently differ from Python."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Sequence
+from typing import TYPE_CHECKING
+
+from signalbox._flow import Task
+from signalbox._runtime import _exchange, _variables
+
+from ._references import Value, inside
+
+if TYPE_CHECKING:
+    from ._graph import Step, Tracer
+
+LOOP = "python.loop-continued"
+STOPPED = "the test stops at a failed item, but a run continues with the next one"
+
+_VARIABLE = "SIGNALBOX_COMPILER_WARNING"
+_KINDS_WITH_VARIABLES = {"command", "dbt", "python", "script", "sql"}
+_IMMUTABLE = (bool, bytes, float, int, str, type(None))
+
+
+def warn(tracer: Tracer, code: str, text: str, line: int = 0) -> None:
+    """Warns now, and in each run."""
+    place = f"{os.path.basename(tracer.file)}:{line or tracer.line()}"
+    tracer.warnings.append(f"{place}: warning [{code}]: {text}")
+    tracer.hazards.setdefault(code, f"{place}: {text}")
+
+
+def check_branch(tracer: Tracer, before: _variables.Variables) -> None:
+    """Both branches are compiled, and a loop's body once, whatever a run decides."""
+    for variable in before.changed():
+        warn(
+            tracer,
+            "python.compile-time-change",
+            f"a branch or loop that depends on the run changes {variable} once, when the job is"
+            " compiled; assign a local variable, or use @flow and @step",
+        )
+
+
+def check_variables(tracer: Tracer, changed: Sequence[str]) -> None:
+    """Tasks import their modules anew."""
+    function = _exchange.undecorated(tracer.job)
+    tasks = [each.task for each in tracer.steps.values() if each.task] if changed else []
+    for variable in changed:
+        if other := _variables.reader(variable, None, dict.fromkeys(tasks)):
+            warn(
+                tracer,
+                "python.compile-time-change",
+                f"the job's function changes {variable}, but {other} does not see that; pass the"
+                " value as an argument, or use @flow and @step",
+                function.__code__.co_firstlineno,
+            )
+
+
+def check_order(tracer: Tracer) -> None:
+    """In version 1, calls run in parallel."""
+    needed = {name for step in tracer.steps.values() for name in step.keys.get("needs", ())}
+    steps = [step for step in tracer.steps.values() if not step.in_parallel]
+    for first, second in zip(steps, steps[1:]):  # noqa: RUF007 - Python 3.9 lacks it.
+        is_unordered = first.name not in needed and not {"if", "when"} & set(second.keys)
+        if is_unordered and not second.keys.get("needs") and first.task is not second.task:
+            tracer.warn(
+                f"{first.name} and {second.name} run in parallel. To run calls in order, use"
+                " job-version = 2; otherwise put them in `with job.parallel():`",
+                second.line,
+            )
+            return
+
+
+def check_loop(tracer: Tracer, body: Sequence[Step], is_sequential: bool) -> None:
+    """A run warns only if an item fails. Several tasks often depend on the order of the items."""
+    own = [each for each in body if each.task is not Task.evaluate]
+    if is_sequential and len(own) > 1 and not tracer.job.keys.get("strict"):
+        tracer.warn(
+            "unlike Python's, this loop continues after an item has failed. To stop there, set"
+            " strict=True, or use @flow and @step",
+            own[0].line,
+        )
+
+
+def record(tracer: Tracer) -> None:
+    """Tells the tasks what to watch, and adds the job's warnings to the first task that runs."""
+    steps = list(tracer.steps.values())
+    last: dict[int, Step] = {}
+    for step in reversed(steps if tracer.version > 1 else []):
+        for name, value in step.passed.items():
+            later = last.get(id(value))
+            if later and _is_mutable(value) and not (step.in_parallel and later.in_parallel):
+                step.arguments.call.setdefault("shared", {})[name] = later.name
+        for value in step.passed.values() or step.given.values():
+            last.update(dict.fromkeys(map(id, (value, *_parts(value))), step))
+    able = [each for each in steps if each.keys.keys() & _KINDS_WITH_VARIABLES]
+    certain = [each for each in able if not each.may_skip and not each.loop and not each.mapped]
+    for step in (certain[:1] or able) if tracer.hazards else ():
+        lines = "\n".join(f"{code}: {text}" for code, text in tracer.hazards.items())
+        step.keys["env"] = {**step.keys.get("env", {}), _VARIABLE: lines.replace("$", "")}
+
+
+def _is_mutable(value: object) -> bool:
+    if isinstance(value, Value):
+        return value._tag != "text" and value._hint not in _IMMUTABLE
+    return isinstance(value, (dict, list, set)) or _variables.is_own(type(value))
+
+
+def _parts(value: object) -> list[Value]:
+    """The placeholders that the value is computed from."""
+    found = list(inside(value))
+    seen = set(map(id, found))
+    for each in found:
+        for source in each._inputs:
+            found += [source] * (id(source) not in seen)
+            seen.add(id(source))
+    return found

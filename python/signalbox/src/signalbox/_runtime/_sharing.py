@@ -1,0 +1,104 @@
+"""Warns if a task leaves variables or files that another task is written to read."""
+
+from __future__ import annotations
+
+import json
+import os
+
+from . import _variables
+from ._exchange import RESULTS, undecorated, warn
+from ._outputs import ARTIFACTS
+from ._variables import ENVIRON
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from collections.abc import Iterable, Mapping, Sequence
+    from typing import Any
+
+_ADVICE = "return it, or use @flow and @step"
+
+
+class Watch:
+    """Watches one call of a task's function."""
+
+    def __init__(self, task: Any, others: Iterable[Any] | None, home: str | None) -> None:
+        """`others` defaults to the tasks that are loaded. `home` is a directory of its own."""
+        self._function, self._home = undecorated(task), home
+        modules = _variables.modules(self._function)
+        if others is None:
+            values = (each for module in modules for each in vars(module).values())
+            others = (each for each in values if hasattr(type(each), "is_signalbox_task"))
+        self._others = [each for each in others if undecorated(each) is not self._function]
+        self._variables = _variables.Variables(modules)
+        self._environment = dict(os.environ)
+        self._files = _variables.listing(home) if home and self._others else {}
+
+    def ended(self, kept: Sequence[str], params: object, outputs: Mapping[str, str]) -> None:
+        """`kept` has the patterns of the task's artifacts."""
+        changed = self._variables.changed()
+        changed += (
+            f"{ENVIRON}.{k}" for k, v in os.environ.items() if self._environment.get(k) != v
+        )
+        for variable in changed:
+            if other := _variables.reader(variable, self._function, self._others):
+                warn(
+                    "python.shared-variable",
+                    f"the task has changed the global {variable}, but {other} runs in another"
+                    f" process and does not see that; {_ADVICE}",
+                )
+            elif self._is_only_set(variable):
+                warn(
+                    "python.shared-variable",
+                    f"the task has changed the global {variable}, which no other task sees; {_ADVICE}",
+                )
+        if self._home and self._others:
+            kept = [*kept, *json.loads(outputs.get(ARTIFACTS, "[]"))]
+            self._check_files(self._home, kept, f"{params} {outputs}")
+
+    def _is_only_set(self, variable: str) -> bool:
+        """Whether it is another module's, and this task has no use for it. Its readers are not loaded."""
+        functions = _variables.reach(self._function)
+        owner, _, name = variable.rpartition(".")
+        return (
+            owner != ENVIRON
+            and not any(variable.startswith(each.__module__ + ".") for each in functions)
+            and sum(name in _variables.names(each) for each in functions) == 1
+        )
+
+    def _check_files(self, home: str, kept: Sequence[str], mentioned: str) -> None:
+        left = []
+        for path, now in _variables.listing(home).items():
+            name = path[len(home) + 1 :]
+            if now not in ("directory", self._files.get(path)) and not name.startswith(RESULTS):
+                # A change to another task's artifact is passed on.
+                theirs = [x.keys.get("artifacts", ()) for x in self._others if path in self._files]
+                patterns = [
+                    x for each in theirs for x in ([each] if isinstance(each, str) else each)
+                ]
+                if name not in mentioned and not _matches(name, [*kept, *patterns]):
+                    left.append(name)
+        shared = _variables.reach(self._function) if left else []
+        for other in self._others if left else ():
+            texts = _variables.texts(x for x in _variables.reach(other) if x not in shared)
+            patterns = [x.removeprefix(home + os.sep) for x in texts if any(map(str.isalnum, x))]
+            for name in (each for each in left if _matches(each, patterns)):
+                warn(
+                    "python.shared-file",
+                    f"the task has written {name}, but {undecorated(other).__name__} has another"
+                    ' directory and does not see that; return its Path, or list it in "artifacts"',
+                )
+                return
+
+
+def _matches(name: str, patterns: Iterable[str]) -> bool:
+    """Whether a pattern matches the relative path or one of its directories."""
+    from fnmatch import fnmatchcase
+
+    parts = name.split("/")
+    paths = [".", *("/".join(parts[: at + 1]) for at in range(len(parts)))]
+    return any(
+        fnmatchcase(path, os.path.normpath(pattern).replace("**/", "*"))
+        for pattern in patterns
+        if 0 < len(pattern) < 200
+        for path in paths
+    )

@@ -1,0 +1,129 @@
+"""Flows keep the meaning that their functions have in plain Python."""
+
+import asyncio
+import base64
+
+import pytest
+from projects import Project
+
+from signalbox import as_completed, flow, step, wait
+
+PARAMETERS = """
+import os
+from signalbox import flow
+
+class Url(str):
+    def host(self): return self.split("/")[2]
+
+class Plain:
+    size = 3
+
+@flow
+def main(
+    names, dry, code, url: Url, rate: float = 0.00001, plain=Plain(),
+    stage: str = os.getenv("SIGNALBOX_TASK", "compiler"), limit=2 + 3, *more, **keys,
+):
+    print("got", names, dry, repr(code), url.host(), rate, plain.size, stage, limit + 1)
+"""
+
+
+def test_parameters_are_those_of_a_call(tmp_path, server):
+    project = Project(tmp_path, server)
+    project.write("flows.py", PARAMETERS)
+    given = ['names=["a", "b"]', "dry=false", "code=007", "url=http://h/p", "limit=7"]
+    ended = project.cli("run", "flows.py", *(f"--param={each}" for each in given))
+
+    assert "got ['a', 'b'] False '007' h 1e-05 3 main 8" in ended.stdout, ended.stderr
+
+
+HELPERS = """
+import logging, os, pathlib
+from signalbox import flow, step, task
+
+MODE, _client = "daily", None
+
+def set_mode():
+    global MODE
+    MODE = "full"
+
+def client():
+    global _client
+    _client = _client or object()
+    return _client
+
+@step
+def configure(): set_mode()
+
+@step
+def fetch():
+    logging.getLogger("app").info("fetching")
+    client()
+
+@step
+def address(): return "db://user:" + os.environ["PASSWORD"]
+
+@flow(retries={"count": 1, "delay": "0s"}, secrets={"PASSWORD": "flow-password"})
+def helpers():
+    configure(), fetch(), address()
+    if task.info().attempt == 1:
+        os._exit(1)
+    print("mode", MODE)
+"""
+
+
+@pytest.mark.exhaustive
+def test_a_step_is_watched_through_its_helpers_and_does_not_store_its_tasks_secret(tmp_path, server):
+    project = Project(tmp_path, server)
+    project.write("flows.py", HELPERS)
+    assert project.cli("secret", "set", "flow-password", stdin="p4ssw0rd" * 3).returncode == 0
+    ended = project.cli("run", "flows.py")
+    output = ended.stdout + ended.stderr
+
+    assert "mode full" in output
+    assert "configure runs again, because it changes MODE" in output
+    assert "fetch runs again" not in output
+    log = project.cli("logs", "helpers", "helpers.fetch", "--attempt=1")
+    assert "fetching" in log.stdout + log.stderr
+    # Base64 has three forms of a text, by its position.
+    forms = [base64.b64encode(b"p4ssw0rd" * 3)[4:-4], *(base64.b64encode((b"p4ssw0rd" * 3)[n:])[:24] for n in (1, 2))]
+    files = (each for each in server.data_dir.rglob("*") if each.is_file())
+    assert [each for each in files if any(form in each.read_bytes() for form in forms)] == []
+
+
+class Scaler:
+    def __init__(self, factor):
+        self.factor = factor
+
+    @step
+    def scale(self, n):
+        return self.factor / n
+
+
+def test_a_method_is_submitted_with_its_instance():
+    scaler = Scaler(6)
+    calls = scaler.scale.map([1, 2, 0])
+    wait(calls)
+
+    assert (scaler.scale(3), scaler.scale.submit(6).result()) == (2, 1)
+    assert calls.result(raise_on_failure=False)[:2] == [6, 3]
+    assert isinstance(calls[2].result(raise_on_failure=False), ZeroDivisionError)
+    assert set(as_completed(calls)) == set(calls)
+
+
+def test_a_called_flow_has_its_retries():
+    tries = []
+
+    @flow(retries={"count": 2, "delay": "0s"})
+    def flaky(fails):
+        tries.append(1)
+        return 1 / (len(tries) > fails)
+
+    @flow(retries={"count": 1, "delay": "0s"})
+    async def later():
+        return flaky.with_options(retries=0)(7)
+
+    assert flaky(2) == 1
+    with pytest.raises(ZeroDivisionError):
+        flaky(6)
+    assert asyncio.run(later()) == 1
+    assert len(tries) == 8
