@@ -168,12 +168,11 @@ class _Call:
         """Records the call, and returns when that is durable."""
         masks = _masks(result) if self.options.secret else []
         _secrets.update(masks)
-        record = {"problem": "it always runs"} if self.options.always else self._record(result)
+        change = "it always runs" if self.options.always else self._change()
+        record = {"problem": change} if change else self._record(result)
         if self.parent and self.options.always:
             self.parent.inner_problem = f"it calls {self.options.name}, which always runs"
-        elif self.parent and record.get("problem", "").startswith(
-            ("it changes", "it leaves", "it calls")
-        ):
+        elif self.parent and change:
             self.parent.inner_problem = f"it calls {self.options.name}, which has to run again"
         if not self.options.secret and _secrets and "result" in record:
             data = binascii.a2b_base64(record["result"])
@@ -201,14 +200,16 @@ class _Call:
             stream.line(line)
         _step_log.report(self.name, state, self.started, message)
 
-    def _record(self, result: object) -> dict[str, Any]:
+    def _change(self) -> str:
+        """What the call has changed in the process. Its callers have to run again too."""
         for name, before in self.digests.items():
-            if before is None:
-                return {"problem": f'its argument {name} cannot be compared; list it in "ignore"'}
-            if _digest.of(self.arguments[name]) != before:
-                return {"problem": f'it changes {name}; return the change, or list it in "ignore"'}
-        if problem := self.effects.problem(self.given) or self.inner_problem:
-            return {"problem": problem}
+            if before is not None and _digest.of(self.arguments[name]) != before:
+                return f'it changes {name}; return the change, or list it in "ignore"'
+        return self.effects.problem(self.given) or self.inner_problem
+
+    def _record(self, result: object) -> dict[str, Any]:
+        for name in (name for name, digest in self.digests.items() if digest is None):
+            return {"problem": f'its argument {name} cannot be compared; list it in "ignore"'}
         try:
             data = dumps(result, 5)
         except Exception as error:  # noqa: BLE001 - each library has its own error for that

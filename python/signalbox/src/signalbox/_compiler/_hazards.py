@@ -22,7 +22,7 @@ _KINDS_WITH_VARIABLES = {"command", "dbt", "python", "script", "sql"}
 _IMMUTABLE = (bool, bytes, float, int, str, type(None))
 
 
-def warn(tracer: Tracer, code: str, text: str, line: int = 0) -> None:
+def warn(code: str, text: str, tracer: Tracer, line: int = 0) -> None:
     """Warns now, and in each run."""
     place = f"{os.path.basename(tracer.file)}:{line or tracer.line()}"
     tracer.warnings.append(f"{place}: warning [{code}]: {text}")
@@ -33,10 +33,10 @@ def check_branch(tracer: Tracer, before: _variables.Variables) -> None:
     """Both branches are compiled, and a loop's body once, whatever a run decides."""
     for variable in before.changed():
         warn(
-            tracer,
             "python.compile-time-change",
             f"a branch or loop that depends on the run changes {variable} once, when the job is"
             " compiled; assign a local variable, or use @flow and @step",
+            tracer,
         )
 
 
@@ -47,10 +47,10 @@ def check_variables(tracer: Tracer, changed: Sequence[str]) -> None:
     for variable in changed:
         if other := _variables.reader(variable, None, dict.fromkeys(tasks)):
             warn(
-                tracer,
                 "python.compile-time-change",
                 f"the job's function changes {variable}, but {other} does not see that; pass the"
                 " value as an argument, or use @flow and @step",
+                tracer,
                 function.__code__.co_firstlineno,
             )
 

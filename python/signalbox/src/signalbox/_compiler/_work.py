@@ -13,8 +13,6 @@ from signalbox import _flow
 
 from . import _hazards, _sources
 
-CODE = "python.compile-time-work"
-
 _READS = ("glob.glob", "os.listdir", "os.scandir", "os.walk", "pathlib.Path.glob")
 _EFFECTS = {
     **dict.fromkeys(("os.mkdir", "os.remove", "os.rename", "os.rmdir"), "changes files"),
@@ -96,8 +94,8 @@ def called(function: Any, owner: Any, args: tuple[Any, ...]) -> None:
 def _report(what: str) -> None:
     if _tracers and _flow.active() is _tracers[-1]:
         _hazards.warn(
-            _tracers[-1],
-            CODE,
+            "python.compile-time-work",
             f"the job's function {what} once, when it is compiled, and not in each run; move that"
             " into a task, or use @flow and @step",
+            _tracers[-1],
         )
