@@ -25,6 +25,7 @@
           <include>_runtime/*.py</include>
           <include>_futures.py</include>
           <include>_journal.py</include>
+          <include>_recorded.py</include>
           <include>_step*.py</include>
           <include>checkpoint.py</include>
           <include>py.typed</include>

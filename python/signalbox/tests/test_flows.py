@@ -2,11 +2,12 @@
 
 import asyncio
 import base64
+import json
 
 import pytest
 from projects import Project
 
-from signalbox import as_completed, flow, step, wait
+from signalbox import allow_failure, as_completed, flow, step, wait
 
 PARAMETERS = """
 import os
@@ -15,15 +16,17 @@ from signalbox import flow
 class Url(str):
     def host(self): return self.split("/")[2]
 
+TABLES = ["t"]
+
 class Plain:
     size = 3
 
 @flow
 def main(
     names, dry, code, url: Url, rate: float = 0.00001, plain=Plain(),
-    stage: str = os.getenv("SIGNALBOX_TASK", "compiler"), limit=2 + 3, *more, **keys,
+    stage: str = os.getenv("SIGNALBOX_TASK", "compiler"), limit=2 + 3, tables=TABLES, on=not False, *more, **keys,
 ):
-    print("got", names, dry, repr(code), url.host(), rate, plain.size, stage, limit + 1)
+    print("got", names, dry, repr(code), url.host(), rate, plain.size, stage, limit + 1, tables, on)
 """
 
 
@@ -33,7 +36,7 @@ def test_parameters_are_those_of_a_call(tmp_path, server):
     given = ['names=["a", "b"]', "dry=false", "code=007", "url=http://h/p", "limit=7"]
     ended = project.cli("run", "flows.py", *(f"--param={each}" for each in given))
 
-    assert "got ['a', 'b'] False '007' h 1e-05 3 main 8" in ended.stdout, ended.stderr
+    assert "got ['a', 'b'] False '007' h 1e-05 3 main 8 ['t'] True" in ended.stdout, ended.stderr
 
 
 HELPERS = """
@@ -90,6 +93,80 @@ def test_a_step_is_watched_through_its_helpers_and_does_not_store_its_tasks_secr
     assert [each for each in files if any(form in each.read_bytes() for form in forms)] == []
 
 
+RETRIED = """
+import decimal, itertools, logging, os, queue, sqlite3
+from signalbox import flow, step, task
+
+logging.getLogger().addHandler(logging.FileHandler("etl.txt"))
+QUEUE, IDS, MEMORY = queue.Queue(), itertools.count(), sqlite3.connect(":memory:", isolation_level=None)
+
+def connect():
+    return sqlite3.connect({database!r}, isolation_level=None)
+
+@step
+def use_globals():
+    QUEUE.put(1)
+@step
+def next_id(): return next(IDS)
+@step
+def create(): MEMORY.execute("create table m (n)")
+@step
+def round_down(): decimal.getcontext().rounding = decimal.ROUND_DOWN
+@step
+def pick(rows): return [each for each in rows if each["n"] > 1]
+@step
+def batches():
+    batch = []
+    for n in range(2):
+        batch.append(n)
+        yield batch
+        batch.clear()
+@step
+def truncate(cursor):
+    cursor.executescript("create table if not exists t (n); delete from t")
+@step
+def stage(n):
+    logging.warning("staging")
+    connect().execute("insert into t values (?)", [n])
+@step(undoes={undoes})
+def clean_up():
+    if {undoes} is not False: connect().execute("delete from t")
+
+@flow(name="Retried (daily)", retries={{"count": 1, "delay": "0s"}})
+def retried():
+    use_globals(), next_id(), create(), round_down()
+    rows = [{{"n": 1}}, {{"n": 2}}]
+    pick(rows)[0]["n"] = 3
+    found = list(batches())
+    try:
+        truncate(connect().cursor()), stage(1), stage(2)
+        assert task.info().attempt > 1
+        staged = connect().execute("select n from t").fetchall()
+    finally:
+        clean_up()
+    MEMORY.execute("select * from m")
+    print("got", QUEUE.qsize(), next(IDS), round(decimal.Decimal("1.9"), 0), rows, found, staged)
+    return QUEUE.__class__, sqlite3.Error("not JSON")
+"""
+
+
+@pytest.mark.parametrize(
+    "undoes", [False, *(pytest.param(each, marks=pytest.mark.exhaustive) for each in (True, None))]
+)
+def test_a_retry_ends_as_plain_python_does_or_warns(tmp_path, server, undoes):
+    project = Project(tmp_path, server)
+    project.write("flows.py", RETRIED.format(database=str(tmp_path / "db"), undoes=undoes))
+    ended = project.cli("run", "flows.py")
+    status = json.loads(project.cli("status", "Retried-daily", "--json").stdout)
+
+    assert ended.returncode == 0, ended.stderr
+    assert "got 1 1 1 [{'n': 1}, {'n': 3}] [[0], [1]] " in ended.stdout
+    assert ("step.after-clean-up" in status.get("warningCodes", ())) == (undoes is None)
+    assert undoes is None or "[(1,), (2,)]" in ended.stdout
+    assert "step.other-calls" not in status.get("warningCodes", ())
+    assert "stage runs again" not in ended.stderr
+
+
 class Scaler:
     def __init__(self, factor):
         self.factor = factor
@@ -108,6 +185,16 @@ def test_a_method_is_submitted_with_its_instance():
     assert calls.result(raise_on_failure=False)[:2] == [6, 3]
     assert isinstance(calls[2].result(raise_on_failure=False), ZeroDivisionError)
     assert set(as_completed(calls)) == set(calls)
+
+
+def test_a_failure_can_be_a_value():
+    scale = Scaler(6).scale
+    states = scale.map([2, 0], return_state=True)
+
+    assert [each.is_failed() for each in states] == [False, True]
+    assert scale(3, return_state=True).result() == 2
+    assert step(repr).submit(allow_failure(scale.submit(0))).result().startswith("ZeroDivisionError")
+    assert scale.submit(1, wait_for=[allow_failure(scale.submit(0))]).state.is_completed()
 
 
 def test_a_called_flow_has_its_retries():

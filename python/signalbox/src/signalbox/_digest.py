@@ -22,6 +22,7 @@ HOME = os.getcwd()
 """The task's directory, whose path differs between attempts."""
 
 _SCALARS = (type(None), bool, int, float, complex)
+_CLIENTS = ("botocore", "httpx", "psycopg", "psycopg2", "pymysql", "sqlalchemy", "sqlite3")
 _FUNCTIONS = (types.FunctionType, types.BuiltinFunctionType)
 
 
@@ -78,6 +79,8 @@ def _parts(value: Any) -> list[object]:
         return [value.__module__, value.__qualname__]
     if isinstance(value, _FUNCTIONS):
         return _function(value)
+    if found := _address(value):
+        return found
     if hasattr(type(value), "__next__"):
         raise TypeError("an iterator changes when it is read")
     if isinstance(value, os.PathLike) and type(value).__module__.startswith("pathlib"):
@@ -94,6 +97,37 @@ def _parts(value: Any) -> list[object]:
         return [reduced]
     # The fourth and fifth part iterate over the items of a list and of a dict.
     return [list(x) if at in (3, 4) and x is not None else x for at, x in enumerate(reduced)]
+
+
+def _address(value: Any) -> list[object]:
+    """Identifies a connection or client by what it connects to, and a lock by its type.
+
+    These are the libraries whose open transactions `_effects` sees, and some that have none.
+    """
+    kind, library = type(value), type(value).__module__.partition(".")[0]
+    if library == "_thread":
+        return [kind]
+    if library not in _CLIENTS or not any(hasattr(kind, x) for x in ("close", "dispose")):
+        return []
+    if library == "sqlite3":
+        own = getattr(value, "connection", value)
+        path = own.execute("pragma database_list").fetchone()[2]
+        return [kind, path or own.serialize()]
+    if hasattr(kind, "fetchone") and library != "sqlalchemy":
+        return [kind, value.connection]
+    if (
+        not kind.__name__.lower().endswith(("client", "connection", "engine"))
+        and library != "botocore"
+    ):
+        return []
+    paths = ("base_url", "db", "dsn", "engine.url", "host", "info.dsn", "meta.endpoint_url", "port")
+    found: list[object] = [kind.__name__]
+    for path in paths:
+        part = value
+        for name in path.split("."):
+            part = getattr(part, name, None)
+        found.append(str(part))
+    return [*found, dict(value.headers)] if library == "httpx" else found
 
 
 def _function(value: Any) -> list[object]:

@@ -86,7 +86,7 @@ class Effects:
         self._before = {x: self._global(x) for x in self._names if x not in ignored}
         self._environment = dict(os.environ._data)  # type: ignore[attr-defined]
         self._modules = len(sys.modules)
-        self._directory = os.getcwd()
+        self._directory, self._decimals = os.getcwd(), _variables.decimals()
         self._entries = _variables.listing(_digest.HOME)
         self._paths: set[str] = set()
         self._token = _written.set((*_written.get(), self._paths))
@@ -116,6 +116,8 @@ class Effects:
             return "it changes os.environ"
         if os.getcwd() != self._directory:
             return "it changes the working directory"
+        if _variables.decimals() != self._decimals:
+            return "it changes the decimal context"
         for name, before in self._before.items():
             if (
                 isinstance(before, list)
@@ -151,9 +153,20 @@ class Effects:
             is_own = "__pycache__" not in path and path != os.environ.get("SIGNALBOX_VALUES")
             if path not in found and is_own and _size(path) >= 0:
                 found[path] = _size(path)
+        for path in found.keys() & _logs(found) - paths:
+            del found[path]
         # Directories come last, because one says least about its content.
         first = sorted(found, key=lambda path: (found[path] == "directory", path))[:_FILES_MAX]
         return {path: found[path] for path in first}
+
+
+def _logs(paths: Collection[str]) -> set[str]:
+    """The log files among these. No step is repeated for its lines."""
+    logging = sys.modules.get("logging") if paths else None
+    loggers = [logging.root, *logging.root.manager.loggerDict.values()] if logging else []
+    handlers = (each for logger in loggers for each in getattr(logger, "handlers", ()))
+    own = {getattr(each, "baseFilename", "") for each in handlers}
+    return own | {each for each in paths if each.endswith(".log")}
 
 
 def _has_imported(count: int) -> bool:
@@ -165,7 +178,9 @@ def _has_imported(count: int) -> bool:
 def _content(value: Any) -> object:
     # A library's object, such as a logger or a session, changes its own caches.
     is_data = type(value).__module__.partition(".")[0] in _DATA or _variables.is_own(value)
-    return (is_data and not callable(value) and _digest.of(value)) or id(value)
+    return (is_data and not callable(value) and _digest.of(value)) or _variables.state(
+        value, _variables.ITEMS_MAX
+    )
 
 
 def _size(path: str) -> int:

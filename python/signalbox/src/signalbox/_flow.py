@@ -111,11 +111,14 @@ class Job:
         return builder("map of a job").map_job(self, args, kwargs)
 
     def test(self, params: Any = None, *, stubs: Any = None) -> Any:
-        return importlib.import_module("signalbox._compiler._local").test(self, params or {}, stubs or {})
+        return importlib.import_module("signalbox._compiler._local").test(
+            self, params or {}, stubs or {}
+        )
 
 
 # The keys of a flow that a task could have too.
 _KEYS_OF_JOB = {"at_most", "description", "name", "params", "priority", "renamed_from", "strict"}
+_BLANKS = dict.fromkeys(map(ord, "!\"#$%&'()*+,:;<=>?@[\\]^`{|}~"), " ")
 
 
 class Flow(Task):
@@ -129,6 +132,9 @@ class Flow(Task):
     def as_job(self) -> Job:
         own = self._task()
         keys = {name: each for name, each in self.given.items() if name not in own.keys}
+        if "name" in keys:
+            # A flow is often named with a phrase.
+            keys["name"] = "-".join(str(keys["name"]).translate(_BLANKS).split())
         made = Job(self.function, {"version": 2, **keys})
         made.only_task = own
         return made
@@ -136,7 +142,9 @@ class Flow(Task):
     def _task(self) -> Task:
         known = importlib.import_module("signalbox._keys").FunctionKeys.__annotations__
         of_task = {*known, "serializer"} - _KEYS_OF_JOB
-        return Task(self.function, {k: v for k, v in self.given.items() if k in of_task})
+        own = {k: v for k, v in self.given.items() if k in of_task}
+        # Without a serializer, a result such as a client's response would fail the finished work.
+        return Task(self.function, own if "container" in own else {"serializer": "pickle", **own})
 
     def __call__(self, *args: Any, **kwargs: Any) -> Any:
         if active() is not None:

@@ -4,12 +4,13 @@ from __future__ import annotations
 
 import atexit
 import contextvars
+import functools
 import inspect
 import os
 import re
 import sys
 import traceback
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Awaitable, Callable, Iterable, Iterator, Mapping
 from concurrent import futures
 from typing import Any, Generic, TypeVar
 
@@ -26,6 +27,47 @@ _unread: contextvars.ContextVar[dict[Future[Any], None]] = contextvars.ContextVa
 _unread_of_process: dict[Future[Any], None] = {}
 
 
+class State(Generic[_R]):
+    """How a call has ended, for `return_state=True`."""
+
+    def __init__(self, value: _R | None = None, error: BaseException | None = None) -> None:
+        self._value, self._error = value, error
+        self.name = "Failed" if error else "Completed"
+        self.message = f"{type(error).__name__}: {error}" if error else None
+
+    @staticmethod
+    def of(call: Callable[[], _R]) -> State[_R]:
+        try:
+            return State(call())
+        except Exception as error:  # noqa: BLE001 - the caller has asked for it
+            return State(error=error)
+
+    @staticmethod
+    async def of_later(call: Awaitable[_R]) -> State[_R]:
+        try:
+            return State(await call)
+        except Exception as error:  # noqa: BLE001 - the caller has asked for it
+            return State(error=error)
+
+    def is_completed(self) -> bool:
+        return self._error is None
+
+    def is_failed(self) -> bool:
+        return self._error is not None
+
+    def result(self, raise_on_failure: bool = True) -> Any:
+        if self._error and raise_on_failure:
+            raise self._error
+        return self._error or self._value
+
+
+class allow_failure:
+    """An argument whose futures stand for their exceptions if they have failed."""
+
+    def __init__(self, value: object) -> None:
+        self.value = value
+
+
 class Future(Generic[_R]):
     """A submitted call. As an argument of a step, it stands for its result."""
 
@@ -33,6 +75,11 @@ class Future(Generic[_R]):
         self._inner = inner
         self._among = _unread.get(_unread_of_process)
         self._among[self] = None
+
+    @property
+    def state(self) -> State[_R]:
+        """Waits for the call."""
+        return State.of(self.result)
 
     def wait(self, timeout: float | None = None) -> None:
         futures.wait([self._inner], timeout)
@@ -64,23 +111,27 @@ class unmapped:
         self.value = value
 
 
-def resolved(value: Any) -> Any:
+def resolved(value: Any, strict: bool = True) -> Any:
     """Replaces futures by their results. A collection without any is returned itself."""
     if isinstance(value, Future):
-        return value.result()
+        return value.result(raise_on_failure=strict)
+    if isinstance(value, allow_failure):
+        return resolved(value.value, False)
     if type(value) in (list, tuple, Futures):
-        items = [resolved(each) for each in value]
+        items = [resolved(each, strict) for each in value]
         if any(a is not b for a, b in zip(items, value)):
             return tuple(items) if type(value) is tuple else items
     elif type(value) is dict:
-        entries = {key: resolved(each) for key, each in value.items()}
+        entries = {key: resolved(each, strict) for key, each in value.items()}
         if any(entries[key] is not each for key, each in value.items()):
             return entries
     return value
 
 
-def submit(step: Callable[..., Any], args: Any, kwargs: dict[str, Any]) -> Future[Any]:
+def submit(step: Callable[..., Any], args: Any, kwargs: dict[str, Any]) -> Any:
     """Starts the call after the futures in its arguments, and in the argument `wait_for`."""
+    if kwargs.pop("return_state", False):
+        return submit(step, args, kwargs).state
     earlier = kwargs.pop("wait_for", None)
 
     def run() -> Any:
@@ -101,11 +152,13 @@ def submit(step: Callable[..., Any], args: Any, kwargs: dict[str, Any]) -> Futur
     return Future(started)
 
 
-def map_over(step: Callable[..., Any], args: Any, kwargs: dict[str, Any]) -> Futures[Any]:
+def map_over(step: Callable[..., Any], args: Any, kwargs: dict[str, Any]) -> Any:
     """Submits a call for each item of the iterable arguments. Text and mappings are passed whole."""
+    if kwargs.pop("return_state", False):
+        return [each.state for each in map_over(step, args, kwargs)]
     earlier = kwargs.pop("wait_for", None)
     given = {
-        name: each.result() if isinstance(each, Future) else each
+        name: resolved(each) if isinstance(each, (Future, allow_failure)) else each
         for name, each in [*enumerate(args), *kwargs.items()]
     }
     lists = {
@@ -141,6 +194,9 @@ def call_flow(function: Callable[..., Any], args: Any, kwargs: Any, retries: Any
     options = _step.Options(
         function, retries=keys.get("count", 0), retry_delay=_seconds(keys.get("delay", 1))
     )
+    if _step.wants_state(options, kwargs):
+        whole = functools.partial(call_flow, function, args, kwargs, retries)
+        return State.of_later(whole()) if inspect.iscoroutinefunction(function) else State.of(whole)
     args, kwargs = _step.resolved(options, args, kwargs)
 
     def call() -> Any:

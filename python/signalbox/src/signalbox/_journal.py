@@ -17,6 +17,7 @@ if TYPE_CHECKING:
 
     Record = dict[str, Any]
 
+_PREFIXES = ("step/", "steps/", "step-part/")
 _LOOSE_MAX = 500
 _LOOSE_BYTES_MAX = 100_000
 # The worker stores a longer value as a file, of which only a reference counts as loose.
@@ -43,6 +44,7 @@ class Journal:
         self._names: dict[str, int] = {}
         self._taken: set[str] = set()
         self._load()
+        self._clean_ups = [x["name"] for x in self._records.values() if x.get("may_undo")]
 
     def _load(self) -> None:
         listed = checkpoint._ask("checkpoints")
@@ -92,6 +94,19 @@ class Journal:
         with self._lock:
             self._taken.discard(key)
             self._names[call] = min(self._names[call], int(number))
+
+    def take_clean_ups(self) -> str:
+        """Names the calls that may have undone the work of others. Empty after the first time."""
+        with self._lock:
+            found, self._clean_ups = self._clean_ups, []
+        return ", ".join(found)
+
+    def clear(self) -> None:
+        """Deletes all records."""
+        with self._lock:
+            names = [x for x in checkpoint._ask("checkpoints") if x.startswith(_PREFIXES)]
+            checkpoint._store(dict.fromkeys(names))
+            self._records, self._loose, self._loose_bytes, self._batch_bytes = {}, {}, 0, 0
 
     def unused(self) -> list[str]:
         """The names of the calls of earlier attempts that this one should have made too."""

@@ -9,15 +9,12 @@ import json
 import os
 import sys
 import time
+from collections import deque
 from contextvars import ContextVar
 
-from signalbox import _digest, _effects, _step_log, checkpoint
+from signalbox import _digest, _effects, _recorded, _step_log, checkpoint
 from signalbox._journal import Journal
-
-try:
-    from _pickle import dumps, loads
-except ImportError:
-    from pickle import dumps, loads
+from signalbox._runtime import _variables
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -37,7 +34,7 @@ if TYPE_CHECKING:
         def map(self, *args: Any, **kwargs: Any) -> Sequence[Future[_R]]: ...
 
 
-_KEYS = ("name", "retries", "retry_delay", "secret", "always", "ignore")
+_KEYS = ("name", "retries", "retry_delay", "secret", "always", "undoes", "ignore")
 _GENERATOR, _COROUTINE = 0x20, 0x80
 # A shorter part of a secret result, such as a user's name, would match ordinary text.
 _PART_CHARS_MIN = 8
@@ -47,6 +44,8 @@ _current: ContextVar[_Call | None] = ContextVar("step", default=None)
 _lock = _thread.allocate_lock()
 _journals: dict[int, Journal] = {}
 _secrets: set[str] = set()
+# For each recent call in an exception's handler: the exception, the key, the name, and whether it may undo.
+_handlers: deque[tuple[BaseException, str, str, bool]] = deque(maxlen=20)
 
 
 class Options:
@@ -55,15 +54,21 @@ class Options:
         function: Any,
         name: str = "",
         retries: int = 0,
-        retry_delay: float = 1,
+        retry_delay: float | Sequence[float] = 1,
         secret: bool = False,
         always: bool = False,
+        undoes: bool | None = None,
         ignore: Sequence[str] = (),
     ) -> None:
-        if not isinstance(retries, int) or not isinstance(retry_delay, (int, float)):
+        self.delays: list[Any] = [*retry_delay] if isinstance(retry_delay, (list, tuple)) else [retry_delay]
+        if not isinstance(retries, int) or {*map(type, self.delays)} not in (
+            {int},
+            {float},
+            {int, float},
+        ):
             raise TypeError("a step's retries is a count, and its retry_delay a number of seconds")
         self.function, self.secret, self.always = function, secret, always
-        self.retries, self.retry_delay = retries, retry_delay
+        self.retries, self.undoes = retries, undoes
         self.identity = f"{function.__module__}:{function.__qualname__}:{name}"
         shown = (name or function.__name__)[:100]
         self.name = "".join(x if x.isascii() and (x.isalnum() or x == "-") else "_" for x in shown)
@@ -111,9 +116,11 @@ class _Call:
         self.digests = {name: _digest.of(each) for name, each in self.arguments.items()}
         # A reused step does not call its inner steps, so those count their occurrences apart.
         scope = self.parent.key if self.parent else ""
-        files = _effects.contents(_items(list(self.arguments.values()))[:100])
+        files = _effects.contents(_recorded.items(list(self.arguments.values()))[:100])
         call = _digest.of_text(repr((scope, options.identity, sorted(self.digests.items()), files)))
-        self.given = (*args, *kwargs.values(), *options.variables().values())
+        self.given = _recorded.items([*args, *kwargs.values(), *options.variables().values()])
+        self.handled = None if self.parent else sys.exc_info()[1]
+        """The exception in whose `except` or `finally` block the call is made."""
         self.inner_problem = ""
         self.key, self.record = self.journal.take(call)
         self.name = self.record["name"] if self.record else self.journal.new_name(options.name)
@@ -124,12 +131,13 @@ class _Call:
     def reuse(self) -> list[Any]:
         """A list with the recorded result, or an empty one if the function must run."""
         record = self.record
-        if not record or self.options.always:
+        if not record or self.options.always or record.get("failing"):
             return []
         problem = record.get("problem")
         if not problem:
             try:
-                result = loads(binascii.a2b_base64(self.journal.result(self.key, record)))
+                data = binascii.a2b_base64(self.journal.result(self.key, record))
+                result = _recorded.load(data, self.arguments)
             except Exception as error:  # noqa: BLE001 - the code may have changed
                 problem = f"its result cannot be read: {error}"
             else:
@@ -139,14 +147,30 @@ class _Call:
                     if record.get("outputs"):
                         _write_outputs(record["outputs"].encode())
                     _step_log.report(self.name, "REUSED", self.started)
+                    self._warn_of_clean_up()
                     return [result]
                 problem = f"its file {os.path.basename(lost)} is gone or has changed"
-        from signalbox.task import _warn
-
-        _warn("step.repeated", f"the step {self.options.name} runs again, because {problem}")
+        _warn(
+            "step.repeated",
+            f"the step {self.options.name} runs again, because {problem}. Later steps are still"
+            " reused, so it must not undo their work",
+        )
         return []
 
+    def _warn_of_clean_up(self) -> None:
+        if names := self.journal.take_clean_ups():
+            _warn(
+                "step.after-clean-up",
+                f"an earlier attempt called {names} as it failed, and this one reuses"
+                f" {self.options.name}. Set undoes=True on a step that deletes the work of others,"
+                " and undoes=False on one that does not",
+            )
+
     def __enter__(self) -> None:
+        if self.handled and self.options.undoes:
+            self.journal.clear()
+        elif self.handled:
+            _handlers.append((self.handled, self.key, self.name, self.options.undoes is None))
         _step_log.report(self.name, "RUNNING", self.started)
         self.effects = _effects.Effects(self.options.inner, self.options.ignore)
         self.tokens: tuple[Any, ...] = (
@@ -183,7 +207,10 @@ class _Call:
         if masks and len(json.dumps([masks, record])) > _SECRET_BYTES_MAX:
             record = {"problem": "its result has a secret, and is too large to be encrypted"}
         try:
-            self.journal.add(self.key, record | {"name": self.name, "due": self._is_due()}, masks)
+            if not (self.handled and self.options.undoes):
+                self.journal.add(
+                    self.key, record | {"name": self.name, "due": self._is_due()}, masks
+                )
         except checkpoint.CheckpointError as error:
             # No `except Exception` around the call may take this for a failure of the step.
             raise SystemExit(f"cannot record the step {self.name}: {error}") from None
@@ -211,11 +238,11 @@ class _Call:
         for name in (name for name, digest in self.digests.items() if digest is None):
             return {"problem": f'its argument {name} cannot be compared; list it in "ignore"'}
         try:
-            data = dumps(result, 5)
+            data = _recorded.dump(result, self.arguments)
         except Exception as error:  # noqa: BLE001 - each library has its own error for that
             return {"problem": f"its result cannot be pickled: {error}"[:200]}
         record: dict[str, Any] = {"result": binascii.b2a_base64(data, newline=False).decode()}
-        if files := self.effects.files(_items(result)[:100]):
+        if files := self.effects.files(_recorded.items(result)[:100]):
             record["files"] = files
         if self.outputs:
             record["outputs"] = b"".join(self.outputs).decode()
@@ -232,12 +259,26 @@ def _journal() -> Journal:
         return _journals[os.getpid()]
 
 
+def _warn(code: str, text: str) -> None:
+    import importlib
+
+    importlib.import_module("signalbox.task")._warn(code, text)
+
+
+def failed(error: BaseException) -> None:
+    """Marks the calls that have handled the exception that ends the attempt. They are not reused."""
+    causes: list[BaseException] = [error]
+    for each in causes:
+        causes += (x for x in (each.__cause__, each.__context__) if x and x not in causes)
+    for handled, key, name, may_undo in list(_handlers):
+        if any(handled is each for each in causes):
+            _journal().add(key, {"name": name, "failing": True, "may_undo": may_undo}, [])
+
+
 def ended() -> None:
     """Warns of the finished calls of earlier attempts that this one has not made."""
     journal = _journals.get(os.getpid())
     if journal and (names := journal.unused()):
-        from signalbox.task import _warn
-
         _warn(
             "step.other-calls",
             f"an earlier attempt finished {len(names)} calls that this one has not made with the"
@@ -245,21 +286,10 @@ def ended() -> None:
         )
 
 
-def _items(value: object) -> list[object]:
-    """The value, and those inside its collections and attributes."""
-    found, seen = [value], {id(value)}
-    for each in found:
-        inner: Any = each if isinstance(each, (dict, list, tuple, set, frozenset)) else ()
-        inner = inner or (() if callable(each) else getattr(each, "__dict__", ()))
-        for item in inner.values() if isinstance(inner, dict) else inner:
-            if id(item) not in seen and len(found) < 1000:
-                seen.add(id(item))
-                found.append(item)
-    return found
-
-
 def _masks(result: object) -> list[str]:
-    texts = (x.decode(errors="ignore") if isinstance(x, bytes) else x for x in _items(result))
+    texts = (
+        x.decode(errors="ignore") if isinstance(x, bytes) else x for x in _recorded.items(result)
+    )
     least = 1 if isinstance(result, (str, bytes)) else _PART_CHARS_MIN
     return sorted({each for each in texts if isinstance(each, str) and len(each) >= least})
 
@@ -296,13 +326,13 @@ def _delay(options: Options, tries: int, error: Exception) -> float:
     """The seconds until the next try. Raises the error if there is none."""
     if tries > options.retries:
         raise error
+    delay: float = options.delays[min(tries, len(options.delays)) - 1]
     _step_log.end(_step_log.prefix.get())
     print(
-        f"{type(error).__name__}: {error}; retry {tries} of {options.retries}"
-        f" in {options.retry_delay:g} s",
+        f"{type(error).__name__}: {error}; retry {tries} of {options.retries} in {delay:g} s",
         file=sys.stderr,
     )
-    return options.retry_delay
+    return delay
 
 
 def retried(options: Options, call: Callable[[], Any]) -> Any:
@@ -327,6 +357,17 @@ async def retried_later(options: Options, call: Callable[[], Any]) -> Any:
             await asyncio.sleep(_delay(options, tries, error))
 
 
+def _futures() -> Any:
+    from signalbox import _futures
+
+    return _futures
+
+
+def wants_state(options: Options, kwargs: Any) -> bool:
+    is_own = "return_state" in getattr(options.code, "co_varnames", ())
+    return not is_own and bool(kwargs.pop("return_state", False))
+
+
 def resolved(options: Options, args: Any, kwargs: Any) -> Any:
     futures = sys.modules.get("signalbox._futures")
     if "wait_for" in kwargs and "wait_for" not in getattr(options.code, "co_varnames", ()):
@@ -341,10 +382,12 @@ def _blocking(options: Options) -> Any:
     is_lazy = bool(getattr(getattr(options.function, "__code__", 0), "co_flags", 0) & _GENERATOR)
 
     def run(args: Any, kwargs: Any) -> Any:
-        whole = list if is_lazy else lambda result: result
+        whole = _variables.listed if is_lazy else lambda result: result
         return retried(options, lambda: whole(options.function(*args, **kwargs)))
 
     def call(*args: Any, **kwargs: Any) -> Any:
+        if wants_state(options, kwargs):
+            return _futures().State.of(lambda: call(*args, **kwargs))
         args, kwargs = resolved(options, args, kwargs)
         own = _begin(options, args, kwargs)
         if not own:
@@ -367,6 +410,8 @@ def _asynchronous(options: Options) -> Any:
         return retried_later(options, lambda: options.function(*args, **kwargs))
 
     async def call(*args: Any, **kwargs: Any) -> Any:
+        if wants_state(options, kwargs):
+            return await _futures().State.of_later(call(*args, **kwargs))
         args, kwargs = resolved(options, args, kwargs)
         own = _begin(options, args, kwargs)
         if not own:
@@ -382,12 +427,7 @@ def _asynchronous(options: Options) -> Any:
 
 
 def _parallel(name: str, function: Any) -> Any:
-    def start(*args: Any, **kwargs: Any) -> Any:
-        from signalbox import _futures
-
-        return getattr(_futures, name)(function, args, kwargs)
-
-    return start
+    return lambda *args, **kwargs: getattr(_futures(), name)(function, args, kwargs)
 
 
 class _Method:
@@ -421,9 +461,10 @@ if TYPE_CHECKING:
         *,
         name: str = "",
         retries: int = 0,
-        retry_delay: float = 1,
+        retry_delay: float | Sequence[float] = 1,
         secret: bool = False,
         always: bool = False,
+        undoes: bool | None = None,
         ignore: Iterable[str] = (),
     ) -> Callable[[Callable[_P, _R]], Step[_P, _R]]: ...
 
@@ -432,8 +473,9 @@ def step(function: Any = None, /, **keys: Any) -> Any:
     """Records each finished call, so that a later attempt of the task reuses its result.
 
     `retries` repeats a call that raises, after `retry_delay` seconds. A `secret` result is
-    encrypted and masked. A step with `always` runs in each attempt. `ignore` names the arguments
-    that do not affect the result, such as a connection.
+    encrypted and masked. A step with `always` runs in each attempt. `undoes` says whether a
+    call after an exception deletes the work of earlier steps. `ignore` names the arguments that do
+    not affect the result.
     """
     if function is None:
         return functools.partial(step, **keys)

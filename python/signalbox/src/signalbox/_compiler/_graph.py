@@ -130,7 +130,7 @@ class Tracer(Notation):
         if not self.rewrites and not only_task:
             _misuse.check(_exchange.undecorated(function))
         call = only_task or (_calls.callee(function) if self.rewrites else function)
-        variables = _variables.Variables(self.modules)
+        variables, decimals = _variables.Variables(self.modules), _variables.decimals()
         with _work.observed(self):
             self.returned = self.job.trace(call, references)
         if self.error:
@@ -138,7 +138,7 @@ class Tracer(Notation):
         if only_task:
             self.returned._operands[0].arguments.call.update(settings)
         self._check_changes(environment)
-        _hazards.check_variables(self, variables.changed())
+        _hazards.check_variables(self, variables.changed(), decimals)
         summary = (inspect.getdoc(function) or "").partition("\n\n")[0].replace("\n", " ")
         head = {"name": self.job.name, **({"description": summary} if summary else {}), **keys}
         if self.version != 1:

@@ -40,19 +40,20 @@ def check_branch(tracer: Tracer, before: _variables.Variables) -> None:
         )
 
 
-def check_variables(tracer: Tracer, changed: Sequence[str]) -> None:
+def check_variables(tracer: Tracer, changed: Sequence[str], decimals: object) -> None:
     """Tasks import their modules anew."""
     function = _exchange.undecorated(tracer.job)
     tasks = [each.task for each in tracer.steps.values() if each.task] if changed else []
-    for variable in changed:
-        if other := _variables.reader(variable, None, dict.fromkeys(tasks)):
-            warn(
-                "python.compile-time-change",
-                f"the job's function changes {variable}, but {other} does not see that; pass the"
-                " value as an argument, or use @flow and @step",
-                tracer,
-                function.__code__.co_firstlineno,
-            )
+    readers = {each: _variables.reader(each, None, dict.fromkeys(tasks)) for each in changed}
+    readers["the decimal context"] = "a task" * (decimals != _variables.decimals())
+    for variable in filter(readers.get, readers):
+        warn(
+            "python.compile-time-change",
+            f"the job's function changes {variable}, but {readers[variable]} does not see that;"
+            " pass the value as an argument, or use @flow and @step",
+            tracer,
+            function.__code__.co_firstlineno,
+        )
 
 
 def check_order(tracer: Tracer) -> None:
@@ -84,14 +85,18 @@ def check_loop(tracer: Tracer, body: Sequence[Step], is_sequential: bool) -> Non
 def record(tracer: Tracer) -> None:
     """Tells the tasks what to watch, and adds the job's warnings to the first task that runs."""
     steps = list(tracer.steps.values())
-    last: dict[int, Step] = {}
+    # By a value's id: the name of the next task that gets it.
+    last = dict.fromkeys(map(id, _parts(tracer.returned)), "the job's result")
     for step in reversed(steps if tracer.version > 1 else []):
         for name, value in step.passed.items():
             later = last.get(id(value))
-            if later and _is_mutable(value) and not (step.in_parallel and later.in_parallel):
-                step.arguments.call.setdefault("shared", {})[name] = later.name
+            is_beside = (
+                step.in_parallel and later in tracer.steps and tracer.steps[later].in_parallel
+            )
+            if later and _is_mutable(value) and not is_beside:
+                step.arguments.call.setdefault("shared", {})[name] = later
         for value in step.passed.values() or step.given.values():
-            last.update(dict.fromkeys(map(id, (value, *_parts(value))), step))
+            last.update(dict.fromkeys(map(id, (value, *_parts(value))), step.name))
     able = [each for each in steps if each.keys.keys() & _KINDS_WITH_VARIABLES]
     certain = [each for each in able if not each.may_skip and not each.loop and not each.mapped]
     for step in (certain[:1] or able) if tracer.hazards else ():

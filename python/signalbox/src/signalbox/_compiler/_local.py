@@ -24,7 +24,7 @@ from unittest import mock
 
 from signalbox import _compile, _keys
 from signalbox._flow import Job, JobError, Task, finished
-from signalbox._runtime import _exchange, _expressions, _outputs, _release05, _sharing
+from signalbox._runtime import _exchange, _expressions, _outputs, _release05, _sharing, _variables
 from signalbox._runtime._typed import tagged
 
 from . import _directories, _gates, _graph, _hazards, _maps, _parameters, _sources
@@ -325,9 +325,9 @@ class _Run:
             result = asyncio.run(result)
         result = finished(result)
         is_lazy = _outputs.is_iterator(result)
-        result = list(result) if is_lazy else result
+        result = _variables.listed(result) if is_lazy else result
         lists = re.findall(rf"tasks\.{re.escape(step.name)}\.(\w+)", self.loops)
-        watch.ended(result)
+        watch.ended()
         outputs = _outputs.of(task, iter(result) if is_lazy else result, files, lists, call)
         kept = resolver.resolve(step.keys.get("artifacts", []))
         sharing.ended([kept] if isinstance(kept, str) else kept, params, outputs)

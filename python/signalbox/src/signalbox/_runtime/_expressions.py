@@ -194,7 +194,7 @@ class Evaluator(Decoder):
 
     def read_param(self, name: str, hint: Any, optional: bool, *default: Any) -> Any:
         text, value = self.params[name][0], self._input(name)
-        if optional and not text:
+        if optional and (not text or value is None):
             return None
         if default and value == default[0]:
             return self.decode(default[1])

@@ -137,7 +137,7 @@ def _size(path: str) -> int:
 
 
 class Watch:
-    """Detects changed arguments. Changed files go to later tasks; other changes log a warning."""
+    """Detects changed arguments. Changed files go to later tasks; other changes are warnings."""
 
     def __init__(self, arguments: Mapping[str, Any], files: Files, call: Mapping[str, Any]) -> None:
         # For the arguments that a later task gets too: that task, and the value's state.
@@ -147,7 +147,6 @@ class Watch:
         }
         self.files = files
         self.arguments = arguments
-        self.shapes = {name: _shape(each) for name, each in arguments.items()}
         found = list(arguments.values())
         for each in found:
             fields = each if isinstance(each, dict) else getattr(each, "__dict__", {})
@@ -164,30 +163,17 @@ class Watch:
         inner = [os.path.join(top, x) for top, *names in os.walk(full) for x in names[0] + names[1]]
         return {each: os.lstat(each).st_mtime_ns for each in (full, *inner)}
 
-    def ended(self, result: object) -> None:
+    def ended(self) -> None:
         for path, before in self.listings.items():
             if self._listing(path) != before:
                 self.files.pass_on(path)
         for name, (other, state) in self.shared.items():
             if _variables.state(self.arguments.get(name)) != state:
-                self.shapes.pop(name)
                 warn(
                     "python.changed-argument",
                     f"the task has changed its argument {name}, but {other} gets the unchanged"
                     " value; return it and pass that on, or use @flow and @step",
                 )
-        for name, before in self.shapes.items():
-            if result is None and _shape(self.arguments[name]) != before:
-                warn(
-                    "python.changed-argument",
-                    f"the task has changed its argument {name}; return it, or no other task sees that",
-                )
-
-
-def _shape(value: Any) -> object:
-    if isinstance(value, (dict, list, set)):
-        return [*map(id, value.values() if isinstance(value, dict) else value)]
-    return value.shape if frame_library(type(value)) == "pandas" else None
 
 
 def of(
@@ -231,7 +217,7 @@ class _Writer:
     def outputs(self, result: Any, unpacks: bool) -> dict[str, str]:
         """The JSON of each output. With `unpacks`, each item of a list is an output too."""
         is_lazy = is_iterator(result)
-        result = list(result) if is_lazy else result
+        result = _variables.listed(result) if is_lazy else result
         try:
             texts = self._outputs(result, unpacks, is_lazy and self.strict)
         except _typed.UnsupportedError as error:

@@ -16,6 +16,8 @@ if TYPE_CHECKING:
     from typing import Any
 
 _ADVICE = "return it, or use @flow and @step"
+_LISTINGS = {"glob", "iglob", "iterdir", "listdir", "rglob", "scandir", "walk"}
+_TESTS = {"FileNotFoundError", "OSError", "connect", "exists", "is_file", "isfile"}
 
 
 class Watch:
@@ -79,9 +81,20 @@ class Watch:
                     left.append(name)
         shared = _variables.reach(self._function) if left else []
         for other in self._others if left else ():
-            texts = _variables.texts(x for x in _variables.reach(other) if x not in shared)
+            functions = [each for each in _variables.reach(other) if each not in shared]
+            texts = _variables.texts(functions)
+            names = {name for each in functions for name in _variables.names(each)}
             patterns = [x.removeprefix(home + os.sep) for x in texts if any(map(str.isalnum, x))]
-            for name in (each for each in left if _matches(each, patterns)):
+            if names & _LISTINGS:
+                # It may list its directory, and select the files by their ending.
+                patterns += (
+                    "*" + each for each in texts if each.startswith(".") and each[1:].isalnum()
+                )
+            # Otherwise a task that lacks a new file fails, or else writes its own.
+            appends = "open" in names and texts & {"a", "a+", "ab"}
+            is_tolerant = appends or names & (_LISTINGS | _TESTS)
+            missed = left if is_tolerant else [x for x in left if f"{home}/{x}" in self._files]
+            for name in (each for each in missed if _matches(each, patterns)):
                 warn(
                     "python.shared-file",
                     f"the task has written {name}, but {undecorated(other).__name__} has another"

@@ -91,7 +91,50 @@ def _parts(value: Any) -> tuple[Iterable[object], object]:
         # A cached property adds a variable when it is first read.
         own = {k: v for k, v in vars(value).items() if not hasattr(getattr(kind, k, 0), "attrname")}
         return own.values(), list(own)
-    return (), _Identity(value)
+    return _of_library(value, library), _Identity(value)
+
+
+def _of_library(value: Any, library: str) -> Iterable[object]:
+    """What a library's object holds for its user. Its caches and pools change on any use."""
+    name = type(value).__name__
+    try:
+        if library in ("httpx", "requests") and name.endswith(("Client", "Session")):
+            return dict(value.headers), value.auth, dict(value.params)
+        if library == "sqlite3" and name == "Connection":
+            is_in_memory = not value.execute("pragma database_list").fetchone()[2]
+            schema = value.execute("pragma schema_version").fetchone()[0]
+            return (value.total_changes, schema) if is_in_memory else ()
+        if library == "_io" and not str(getattr(value, "name", "")).endswith((".log", ">")):
+            return (value.tell(),)
+        if library == "queue":
+            return (value.qsize(),)
+        if library == "itertools":
+            return (repr(value),)
+        return (value.__length_hint__(),) if name.endswith("iterator") else ()
+    except Exception:  # noqa: BLE001 - it is closed, or belongs to another thread
+        return ()
+
+
+def listed(items: Iterable[Any]) -> list[Any]:
+    """Lists each item as it was when it was yielded. A generator may go on to reuse it."""
+    import pickle
+
+    def frozen(item: object) -> bytes:
+        is_mutable = isinstance(item, (dict, list, set, tuple, bytearray)) or is_own(type(item))
+        try:
+            return pickle.dumps(item, 5) if is_mutable else b""
+        except Exception:  # noqa: BLE001 - each library has its own error for that
+            return b""
+
+    found = [(each, frozen(each)) for each in items]
+    return [pickle.loads(then) if then and frozen(each) != then else each for each, then in found]
+
+
+def decimals() -> object:
+    """The settings of this thread's decimal arithmetic, or None if they are the defaults."""
+    module = sys.modules.get("decimal")
+    found = module and (module.getcontext().prec, module.getcontext().rounding)
+    return None if found == (28, "ROUND_HALF_EVEN") else found
 
 
 def _hash(value: object) -> object:

@@ -44,7 +44,7 @@ def run(options: Options, params: Params) -> None:
             own = home if "artifacts" in options else None
             sharing = _sharing.Watch(function, None, own) if is_shared else None
             result = _finished(_call(function, arguments))
-            watch.ended(result)
+            watch.ended()
             lists = options.get("lists", "").split(",")
             outputs = _outputs.of(function, result, files, lists, settings | {"origin": origin})
             if sharing:
@@ -60,7 +60,15 @@ def run(options: Options, params: Params) -> None:
         runpy.run_path(os.path.abspath(module), run_name="__main__")
         _finished(None)
 
-    process.guarded(call if name else script)
+    def work() -> None:
+        try:
+            (call if name else script)()
+        except BaseException as error:
+            if steps := sys.modules.get("signalbox._step"):
+                steps.failed(error)
+            raise
+
+    process.guarded(work)
 
 
 def _finished(result: object) -> object:

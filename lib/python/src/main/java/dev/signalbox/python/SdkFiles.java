@@ -49,6 +49,7 @@ public final class SdkFiles {
           "_flow.py",
           "_futures.py",
           "_journal.py",
+          "_recorded.py",
           "_runtime/__init__.py",
           "_runtime/_variables.py",
           "_step.py",

@@ -101,7 +101,7 @@ public final class RunnerScript {
               + ResultFiles.DIRECTORY
               + "\"");
     }
-    if (task instanceof Action.Python && resolved.workdir().isEmpty()) {
+    if (task instanceof Action.Python && !resolved.files().workspace().isEmpty()) {
       // The runner warns of files that the task leaves in its own directory for another task.
       options.put("artifacts", String.join("\n", resolved.files().artifacts()));
     }

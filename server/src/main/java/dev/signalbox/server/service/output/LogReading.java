@@ -54,7 +54,7 @@ public final class LogReading {
   /** Set if the request names a child task, whose log is a subset of its parent's lines. */
   private final ChildTasks.@Nullable Found child;
 
-  private final Map<Integer, WholeLines> childLines = new HashMap<>();
+  private final Map<Source, WholeLines> childLines = new HashMap<>();
   private final long openedNs = System.nanoTime();
   private Run run;
   private boolean ended;
@@ -274,9 +274,11 @@ public final class LogReading {
       return ByteString.copyFrom(log.bytes());
     }
     String prefix = child.child().logPrefix();
-    return ByteString.copyFromUtf8(
-        String.join(
-            "", childLines.computeIfAbsent(place.attempt(), _ -> new WholeLines(prefix)).add(log)));
+    WholeLines lines =
+        childLines.computeIfAbsent(
+            new Source(place.attempt(), log.stream()),
+            each -> new WholeLines(prefix, each.stream()));
+    return ByteString.copyFromUtf8(String.join("", lines.add(log)));
   }
 
   /** The requested attempts of a task, after the first {@code skipped}. */
@@ -291,6 +293,8 @@ public final class LogReading {
             each -> wanted && (request.getAttempt() == 0 || request.getAttempt() == each.number()))
         .map(each -> new Place(each.ordinal(), task, each.number(), 0));
   }
+
+  private record Source(int attempt, StreamKind stream) {}
 
   /** An attempt, and how far its output was read. */
   private record Place(int ordinal, int task, int attempt, long offset) {

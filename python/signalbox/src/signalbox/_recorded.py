@@ -1,0 +1,81 @@
+"""Pickles a step's result. A part of it that is a part of an argument is that part again on reuse."""
+
+from __future__ import annotations
+
+import io
+
+from signalbox import _digest
+from signalbox._runtime import _variables
+
+try:
+    from _pickle import Pickler, Unpickler, dumps
+except ImportError:
+    from pickle import Pickler, Unpickler, dumps
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+    from typing import Any
+
+
+def items(value: object) -> list[object]:
+    """The value, and those inside its collections and attributes."""
+    found, seen = [value], {id(value)}
+    for each in found:
+        inner: Any = each if isinstance(each, (dict, list, tuple, set, frozenset)) else ()
+        inner = inner or (() if callable(each) else getattr(each, "__dict__", ()))
+        for item in inner.values() if isinstance(inner, dict) else inner:
+            if id(item) not in seen and len(found) < 1000:
+                seen.add(id(item))
+                found.append(item)
+    return found
+
+
+def _is_mutable(value: object) -> bool:
+    kind = type(value)
+    is_frame = kind.__module__.startswith(("numpy", "pandas")) and hasattr(kind, "__setitem__")
+    return (
+        kind in (dict, list, set) or is_frame or (_variables.is_own(kind) and not callable(value))
+    )
+
+
+def _parts(arguments: Mapping[str, object]) -> list[object]:
+    """The mutable objects in the arguments, in an order that equal arguments share."""
+    found: list[Any] = [dict(arguments)]
+    seen: set[int] = set()
+    for each in found:
+        fields = getattr(each, "__dict__", each) if _variables.is_own(type(each)) else each
+        if isinstance(fields, dict):
+            fields = [fields[key] for key in sorted(fields, key=lambda x: _digest.of(x) or "")]
+        for part in fields if isinstance(fields, (list, tuple)) else ():
+            if id(part) not in seen and _is_mutable(part):
+                seen.add(id(part))
+                found.append(part)
+            elif type(part) is tuple:
+                found.append(part)
+    return [each for each in found[1:] if type(each) is not tuple]
+
+
+def dump(result: object, arguments: Mapping[str, object]) -> bytes:
+    given = set(map(id, items(list(arguments.values()))))
+    if not any(id(each) in given and _is_mutable(each) for each in items(result)):
+        return dumps(result, 5)
+    positions = {id(each): at for at, each in enumerate(_parts(arguments))}
+
+    class Writer(Pickler):
+        def persistent_id(self, value: object) -> int | None:
+            return positions.get(id(value))
+
+    Writer(data := io.BytesIO(), 5).dump(result)
+    return data.getvalue()
+
+
+def load(data: bytes, arguments: Mapping[str, object]) -> Any:
+    parts: list[object] = []
+
+    class Reader(Unpickler):
+        def persistent_load(self, position: int) -> object:
+            parts.extend(() if parts else _parts(arguments))
+            return parts[position]
+
+    return Reader(io.BytesIO(data)).load()
