@@ -18,8 +18,9 @@ _AIRFLOW_2_MODULES = r"airflow\.(operators|sensors|hooks|decorators|models|datas
 
 def translate(dag: Any, file: str, options: Options, loaded: LoadedFile) -> Job:
     job = Job(dag.dag_id, file, len(dag.tasks))
-    defaults = params.fixed_defaults(dag, loaded.literals)
-    job.head = _head(dag, job, options, loaded, defaults)
+    fixed = {name: params.fixed_arguments(dag, name, loaded.literals) for name in dag.params}
+    defaults = {name: each["default"] for name, each in fixed.items() if "default" in each}
+    job.head = _head(dag, job, options, loaded, fixed)
     job.shim = {
         "env": {"<<": job.environment} | _shim_env(dag, job, options, defaults),
         "checkpoints": (not V2 and options.has_checkpoints) or None,
@@ -71,7 +72,7 @@ def translate(dag: Any, file: str, options: Options, loaded: LoadedFile) -> Job:
     return job
 
 
-def _head(dag: Any, job: Job, options: Options, loaded: LoadedFile, defaults: Keys) -> Keys:
+def _head(dag: Any, job: Job, options: Options, loaded: LoadedFile, fixed: Keys) -> Keys:
     def masked(text: str | None) -> str:
         return values.masked(text, loaded.lookups, options) or ""
 
@@ -107,7 +108,7 @@ def _head(dag: Any, job: Job, options: Options, loaded: LoadedFile, defaults: Ke
         deferred = sum(arguments.value(task, "deferrable") is True for task in dag.tasks)
         keys["at-most"] = min(10_000, dag.max_active_tasks + deferred)
     keys["timeout"] = duration(dag.dagrun_timeout) if dag.dagrun_timeout else None
-    keys["params"] = params.declare(dag.params, defaults, masked)
+    keys["params"] = params.declare(dag.params, fixed, masked)
     if others := sorted(set(dag.params) - set(keys["params"])):
         job.note("", f"only the parameter conf can set {', '.join(others)}")
     keys["params"]["conf"] = {"type": "object", "default": "{}", "help": "The DAG run's conf."}

@@ -24,6 +24,8 @@ _LINE = re.compile(
     r"""[ \t]*(?:(?:export +)?(\w+)[ \t]*=[ \t]*(?:'([^']*)'|"((?:\\.|[^"\\])*)"|(?!["'])(.*?)))?"""
     r"(?:(?:(?<![^\s])|[ \t]+)#.*)?[ \t]*(?:\n|\Z)"
 )
+# A single letter is too common in text, so it counts only as in $T or environ["T"].
+_LETTER = re.compile(r"(?:\$\{?|(?i:env|environ|env\w*\.get)\W{1,3})(\w)\b")
 _SEARCHED_BYTES_MAX = 1 << 20
 
 
@@ -65,7 +67,8 @@ def passed(options: Options, sent: list[Path], read: set[str]) -> tuple[set[str]
     others = set(filter(is_passed, os.environ)) - read
     for file in (e for path in sent for e in (path, *path.rglob("*")) if others and e.is_file()):
         if file.stat().st_size <= _SEARCHED_BYTES_MAX and file.suffix not in (".pyc", ".md"):
-            others -= set(re.findall(r"\w+", file.read_text(errors="replace")))
+            text = file.read_text(errors="replace")
+            others -= {*re.findall(r"\w\w+", text), *_LETTER.findall(text)}
     return set(filter(is_passed, os.environ)) - others, others
 
 

@@ -5,6 +5,8 @@ import contextlib
 import functools
 import os
 import re
+import subprocess
+from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
@@ -15,6 +17,8 @@ from signalbox_airflow.importer.model import Job, Options
 _UNUSED = re.compile(r"\.git|__pycache__|\.\w+_cache|\.DS_Store|.*\.pyc|airflow\.cfg")
 _TAKES_PATH = re.compile(r"join|joinpath|Path|open|with_name|r?glob|\w*dirs?|exists")
 _COMMENT_OR_ABSOLUTE = re.compile(r"""(?m)^\s*#.*|(?<![^\s=<>:(])["']?/\S*""")
+_SHOWS_MESSAGE = re.compile(r"print|debug|info|warn(ing)?|error|exception|\w+(Error|Exception)")
+_COMPUTED_PART = re.compile(r"\{\{.*?\}\}|\$?\{\w*\}|\$\w+|%[sd]|\[[\w!-]+\]|\?")
 _SEARCHED_BYTES_MAX = 1 << 20
 _NAMES_SHOWN = 5
 
@@ -23,10 +27,15 @@ def report(jobs: list[Job], sent: list[Path], options: Options) -> None:
     """Adds a note to each job whose code, or a script that it names, names a missing file."""
     project = _Project(sent, options)
     for job in jobs:
-        if lacking := [os.path.relpath(e, options.project) for e in project.lacking(job)]:
-            more = f" and {len(lacking) - _NAMES_SHOWN} more" * (len(lacking) > _NAMES_SHOWN)
-            what = "its code names files that tasks do not get (.env, ignored, empty or not sent)"
-            job.note("", f"{what}: {', '.join(lacking[:_NAMES_SHOWN])}{more}")
+        if lacking := project.lacking(job):
+            what = "names files that tasks do not get (.env, ignored, empty or not sent)"
+            paths = [os.path.relpath(each, options.project) for each in lacking]
+            job.note("", f"the code at {_some(sorted({*lacking.values()}))} {what}: {_some(paths)}")
+
+
+def _some(names: list[str]) -> str:
+    more = len(names) - _NAMES_SHOWN
+    return ", ".join(names[:_NAMES_SHOWN]) + f" and {more} more" * (more > 0)
 
 
 class _Project:
@@ -34,9 +43,15 @@ class _Project:
         self._sent, self._options = sent, options
         self._carried: dict[str, list[Path]] = {}
         self._left_out: list[Path] = []
-        self._walk(options.project, [])
+        self._tracked: set[Path] = set()
+        with contextlib.suppress(OSError):
+            command = ["git", "ls-files", "-z", "--recurse-submodules"]
+            git = subprocess.run(command, cwd=options.project, capture_output=True, check=False)
+            files = (options.project / each for each in os.fsdecode(git.stdout).split("\0"))
+            self._tracked = {each for file in files for each in (file, *file.parents)}
+        self._walk(options.project, [], False)
 
-    def _walk(self, directory: Path, rules: list[tuple[Path, Any]]) -> bool:
+    def _walk(self, directory: Path, rules: list[tuple[Path, Any]], in_ignored: bool) -> bool:
         """Applies the rules of a job's `assets`. Returns whether the directory has a sent file."""
         entries = []
         for name in (".git/info/exclude", ".gitignore"):
@@ -50,76 +65,106 @@ class _Project:
             end = "/" * path.is_dir()
             matches = [e for at, e in rules if e.match_file(f"{path.relative_to(at)}{end}")]
             is_sent = any(path.is_relative_to(e) or e.is_relative_to(path) for e in self._sent)
-            is_sent &= path.name != ".env" and not (matches and matches[-1].include)
-            if is_sent and (not end or self._walk(path, rules)):
+            is_ignored = in_ignored or bool(matches and matches[-1].include)
+            is_sent &= path.name != ".env" and (not is_ignored or path in self._tracked)
+            if is_sent and (not end or self._walk(path, rules, is_ignored)):
                 has_files = True
                 self._carried.setdefault(path.name, []).append(path)
             elif not self._options.to.is_relative_to(path):
                 self._left_out.append(path)
         return has_files
 
-    def lacking(self, job: Job) -> list[Path]:
-        names, ends = set[str](), set[str]()
+    def lacking(self, job: Job) -> dict[Path, str]:
+        """The missing paths that the job uses, each with a file and line that names it."""
+        names, ends, patterns = dict[str, str](), dict[str, str](), dict[str, str]()
         files, seen = set(job.sources), set[Path]()
         while files:
             seen |= files
-            for parts in (each for file in files for each in _paths_in(file)):
-                names.update(parts)
-                ends.add(parts[-1])
+            for file in sorted(files):
+                for line, parts in _paths_in(file):
+                    place = f"{os.path.relpath(file, self._options.project)}:{line}"
+                    if "*" in parts[-1]:
+                        patterns.setdefault("/".join(parts), place)
+                    else:
+                        names.update({each: place for each in parts if each not in names})
+                        ends.setdefault(parts[-1], place)
             files = {file for name in names for file in self._carried.get(name, ())} - seen
         used = {each for path in job.sources | job.paths for each in (path, *path.parents)}
-        found = {
-            each
-            for each in self._left_out
-            if each in used
-            or each.name in names
+        own = os.path.relpath(self._options.dags / job.file, self._options.project)
+        places = {
+            each: names.get(each.name)
+            or next((place for pattern, place in patterns.items() if each.match(pattern)), "")
             # Code that names a directory may read any of its files.
-            or (each.parent.name in ends and not self._options.dags.is_relative_to(each.parent))
+            or ends.get(each.parent.name, "") * (not self._options.dags.is_relative_to(each.parent))
+            or own * (each in used)
+            for each in self._left_out
         }
-        return sorted(each for each in found if found.isdisjoint(each.parents))
+        return {
+            e: at for e, at in sorted(places.items()) if at and not any(map(places.get, e.parents))
+        }
 
 
 @functools.cache
-def _paths_in(file: Path) -> set[tuple[str, ...]]:
-    """The relative paths in a script or module, each as its parts before the first wildcard."""
-    texts = []
+def _paths_in(file: Path) -> list[tuple[int, tuple[str, ...]]]:
+    """The relative paths in a script or module, with their lines."""
+    texts: list[tuple[int, str]] = []
     with contextlib.suppress(OSError, SyntaxError, ValueError):
         if file.suffix != ".md" and file.stat().st_size <= _SEARCHED_BYTES_MAX:
             data = file.read_bytes()
-            texts = _strings(ast.parse(data)) if file.suffix == ".py" else [data.decode()]
-    text = re.sub(r"\b(cd|source) +", " ./", _COMMENT_OR_ABSOLUTE.sub(" ", "\n".join(texts)))
-    words = {each for each in re.findall(r"[\w.*/-]+", text) if re.search(r"/|\.\w", each)}
-    paths = (re.sub(r"[^/]*\*.*", "", each).split("/") for each in words)
-    return {parts for each in paths if (parts := tuple(e for e in each if e.strip(".")))}
+            is_python = file.suffix == ".py"
+            texts += (
+                _strings(ast.parse(data)) if is_python else enumerate(data.decode().split("\n"), 1)
+            )
+    return [(line, parts) for line, text in texts for parts in sorted(_paths(text)) if parts]
 
 
-def _strings(node: ast.AST, is_path: bool = False) -> list[str]:
+def _paths(text: str) -> Iterator[tuple[str, ...]]:
+    """Each path's parts before its first wildcard, and each wildcard part with its directory."""
+    text = re.sub(r"\b(cd|source) +", " ./", _COMMENT_OR_ABSOLUTE.sub(" ", text))
+    words = re.findall(r"[\w.*/-]+", f"{text} {_COMPUTED_PART.sub('*', text)}")
+    for word in {each for each in words if re.search(r"/|\.[\w*]", each)}:
+        yield tuple(each for each in re.sub(r"[^/]*\*.*", "", word).split("/") if each.strip("."))
+        parts = [each for each in re.sub(r"\*+", "*", word).split("/") if each.strip(".")]
+        for at, part in enumerate(parts):
+            # A pattern with less text than this would match almost any file.
+            if "*" in part and re.search(r"\w{3}|\.\w", part):
+                yield tuple(parts[max(0, at - 1) : at + 1])
+
+
+def _strings(node: ast.AST, is_path: bool = False) -> list[tuple[int, str]]:
     """The strings and imports of Python code, without documentation. Marks paths with "./"."""
     match node:
-        case ast.Constant(str(text)):
-            return ["./" + text if is_path else text]
         case ast.Expr(ast.Constant()) | ast.keyword("doc" | "doc_md" | "description"):
             return []
-        case ast.JoinedStr(parts):
-            texts = (str(e.value) if isinstance(e, ast.Constant) else "{}" for e in parts)
-            fields = (each for each in parts if isinstance(each, ast.FormattedValue))
-            return ["".join(texts), *(text for each in fields for text in _strings(each))]
+        case ast.Constant(str()) | ast.JoinedStr() | ast.BinOp(op=ast.Add()):
+            text, fields = _template(node)
+            own = (node.lineno, "./" * (is_path and not text.startswith("/")) + text)
+            return [own, *(each for field in fields for each in _strings(field))]
         case ast.alias(module) | ast.ImportFrom(str(module)):
-            own = ".env" if "dotenv" in module else module.rpartition(".")[2] + ".py"
-            return [own, *(each.name + ".py" for each in getattr(node, "names", ()))]
-        case ast.BinOp(left, ast.Div() | ast.Add() as operator, right):
-            is_joined = isinstance(operator, ast.Div) or str(getattr(right, "value", ""))[:1] == "/"
-            return _strings(left) + _strings(right, is_joined)
+            file = ".env" if "dotenv" in module else module.rpartition(".")[2] + ".py"
+            names = [file, *(each.name + ".py" for each in getattr(node, "names", ()))]
+            return [(node.lineno, each) for each in names]
+        case ast.BinOp(left, ast.Div(), right):
+            return _strings(left) + _strings(right, True)
     callee = getattr(node, "func", None)
-    takes_path = _TAKES_PATH.fullmatch(getattr(callee, "attr", getattr(callee, "id", "")))
+    name = getattr(callee, "attr", getattr(callee, "id", ""))
     children = list(ast.iter_child_nodes(node))
+    if _SHOWS_MESSAGE.fullmatch(name):
+        children = [field for each in children for field in _template(each)[1]]
     is_cwd = isinstance(node, ast.keyword) and node.arg == "cwd"
-    return [
-        text
-        for each in children
-        for text in _strings(each, (is_cwd or bool(takes_path)) and not _is_absolute(each))
-    ]
+    is_path = is_cwd or bool(_TAKES_PATH.fullmatch(name))
+    return [text for each in children for text in _strings(each, is_path)]
 
 
-def _is_absolute(node: ast.AST) -> bool:
-    return isinstance(node, ast.Constant) and str(node.value).startswith("/")
+def _template(node: ast.AST) -> tuple[str, list[ast.AST]]:
+    """The text of a string expression with {} for each computed part, and those parts."""
+    match node:
+        case ast.Constant(str(text)):
+            return text, []
+        case ast.JoinedStr(values):
+            parts = list(map(_template, values))
+        case ast.BinOp(left, ast.Add(), right):
+            parts = [_template(left), _template(right)]
+        case _:
+            return "{}", [node]
+    return "".join(text for text, _ in parts), [each for _, fields in parts for each in fields]

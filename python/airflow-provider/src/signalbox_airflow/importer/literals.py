@@ -10,6 +10,10 @@ _DAG = re.compile(r"(.*\.)?(dag|\w*DAG|\w+Dag)")
 _CHANGES_PARAMS = re.compile(r"\.params(\[.*\] .?= | .?= |\.update\()")
 
 
+class _Param(dict[str, Any]):
+    """The arguments of a call of Param."""
+
+
 class Literals:
     """The keyword arguments of a module's calls. Whatever is not a literal equals no value."""
 
@@ -28,11 +32,19 @@ class Literals:
                 self._dags.append(dag)
         self._changes_params = bool(_CHANGES_PARAMS.search(ast.unparse(tree)))
 
-    def has_param(self, dag_id: str, name: str, value: Any) -> bool:
-        """Whether each call that may create the DAG has this default as a literal."""
-        found = [each.get("params") for each in self._creating(dag_id)]
-        same = [isinstance(e, dict) and e.get(name, _COMPUTED) == value for e in found]
+    def has_param(self, dag_id: str, name: str, key: str, value: Any) -> bool:
+        """Whether each call that may create the DAG has this argument of a Param as a literal."""
+        found = (each.get("params") for each in self._creating(dag_id))
+        params = (e.get(name, _COMPUTED) if isinstance(e, dict) else _COMPUTED for e in found)
+        given = (each if isinstance(each, _Param) else {"default": each} for each in params)
+        same = [each.get(key, _COMPUTED) == value for each in given]
         return bool(same) and all(same) and not self._changes_params
+
+    def may_override(self, task: Any, name: str) -> bool:
+        """Whether a call with the task's id may give it its own value for the DAG's param."""
+        own = task.task_id.rpartition(".")[2]
+        found = (each.get("params", {}) for each in self._calls if each.get("task_id") == own)
+        return any(not isinstance(each, dict) or name in each for each in found)
 
     def texts(self, task: Any) -> set[str]:
         """The strings that each call with the task's id has, or that its default_args have."""
@@ -99,8 +111,8 @@ class Literals:
             case ast.Call(ast.Name("dict"), [], keywords) if all(each.arg for each in keywords):
                 return self._arguments(node)
             case ast.Call(ast.Name("Param") | ast.Attribute(attr="Param"), given):
-                default = self._arguments(node).get("default", _COMPUTED)
-                return self._value(given[0]) if given else default
+                default = {"default": self._value(given[0])} if given else {}
+                return _Param(self._arguments(node) | default)
         return _COMPUTED
 
 

@@ -19,25 +19,56 @@ _USUAL_HOMES = ("/opt/airflow", "/usr/local/airflow")
 _DATES = ("start_date", "end_date")
 _VARYING = re.compile(
     r"\b((utc)?now|today|yesterday|tomorrow|days_ago|time\.\w*time(_ns)?|uuid\d|random\.\w+"
-    r"|listdir|iterdir|r?glob|gethostname)\("
+    r"|listdir|iterdir|r?glob|gethostname"
+    # These calls raise no audit event.
+    r"|exists|is_?(file|dir)|stat|get(mtime|size)|connect)\("
 )
+_LISTINGS = ("os.listdir", "os.scandir")
+_REQUESTS = (
+    "subprocess.Popen",
+    "os.system",
+    "os.posix_spawn",
+    "socket.connect",
+    "socket.getaddrinfo",
+)
+_CONSTANT_FILES = re.compile(r"/zoneinfo\b|^/etc/(localtime|timezone)$|/__pycache__/")
 
 
 @contextlib.contextmanager
-def recording_files(opened: set[str]) -> Iterator[None]:
-    """Adds to `opened` each file that is read, and each directory that is listed."""
+def recording_reads(options: Options, opened: set[str], outside: set[str]) -> Iterator[None]:
+    """Adds to `opened` each file that is read, and each directory that is listed.
+
+    Adds to `outside` the events in which the DAG's code gets data from outside the project.
+    """
     active = True
 
     def audit(event: str, arguments: tuple[Any, ...]) -> None:
-        reads = event in ("os.listdir", "os.scandir") or (
-            event == "open" and arguments[2] & os.O_ACCMODE == os.O_RDONLY
-        )
-        if active and reads and isinstance(arguments[0], str | Path):
-            opened.add(os.path.abspath(arguments[0]))
+        is_outside = event in _REQUESTS
+        reads = event in _LISTINGS or (event == "open" and not arguments[2] & os.O_WRONLY)
+        if active and reads and isinstance(arguments[0], str | bytes | os.PathLike):
+            opened.add(path := os.path.abspath(os.fsdecode(arguments[0])))
+            is_constant = path.startswith(LIBRARIES) or _CONSTANT_FILES.search(path)
+            is_outside = not is_constant and not options.may_send(Path(path).resolve())
+        if active and is_outside and _is_for_dag(sys._getframe(1)):
+            outside.add(event)
 
     sys.addaudithook(audit)
     yield
     active = False
+
+
+def _is_for_dag(frame: Any) -> bool:
+    """Whether the user's code runs this frame, other than through an import or through Airflow."""
+    while frame:
+        module = str(frame.f_globals.get("__name__"))
+        if module.startswith(("importlib.", "_frozen_importlib", "signalbox_airflow.")):
+            return False
+        if module.startswith("airflow.") and not module.startswith("airflow.providers."):
+            return False
+        if not frame.f_code.co_filename.startswith((*LIBRARIES, "<frozen")):
+            return True
+        frame = frame.f_back
+    return False
 
 
 @contextlib.contextmanager
@@ -78,6 +109,7 @@ class LoadedFile:
         options: Options,
         lookups: set[tuple[str, str]],
         opened: set[str],
+        reads_outside: bool,
         called: set[tuple[str, str]],
         templated: placeholders.Arguments,
     ) -> None:
@@ -93,7 +125,7 @@ class LoadedFile:
         used = {each for each in used if options.may_send(each) and "__pycache__" not in each.parts}
         used = {each for each in used if "signalbox_airflow" not in each.parts and each.exists()}
         self.sources = {each for each in used if each.is_file() and each.name != ".env"}
-        trees, self._varies = {}, False
+        trees, self._varies = {}, reads_outside
         for file in (each for each in self.sources if each.suffix == ".py"):
             # Skip a file that cannot be parsed. Its failure to load is reported elsewhere.
             with contextlib.suppress(OSError, SyntaxError, ValueError):

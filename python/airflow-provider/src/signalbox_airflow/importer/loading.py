@@ -27,7 +27,7 @@ from signalbox_airflow.importer import (
     settings,
     setup,
 )
-from signalbox_airflow.importer.loaded import LoadedFile, recording_calls, recording_files
+from signalbox_airflow.importer.loaded import LoadedFile, recording_calls, recording_reads
 from signalbox_airflow.importer.model import BadInput, Job, Options, Remark
 
 if _airflow.V2:
@@ -167,16 +167,17 @@ def _load(file: str, options: Options) -> list[Job | Remark]:
 
 
 def _translate(file: str, options: Options, lookups: "_Lookups") -> list[Job | Remark]:
-    opened, called = {str(options.dags / file)}, set[tuple[str, str]]()
+    path = options.dags / file
+    opened, outside, called = {str(path)}, set[str](), set[tuple[str, str]]()
     templated = placeholders.load(file, options) if file in options.with_placeholders else {}
     with (
         environment.recording(options.project, lookups.read),
         settings.recording(options.project, lookups.read),
-        recording_files(opened),
+        recording_reads(options, opened, outside),
         recording_calls(options.project, called),
     ):
         bag = _airflow.load_file(options.dags, file)
-    loaded = LoadedFile(options.dags / file, options, lookups.read, opened, called, templated)
+    loaded = LoadedFile(path, options, lookups.read, opened, bool(outside), called, templated)
     results: list[Job | Remark] = []
     for error in bag.import_errors.values():
         results.append(Remark(file, "", f"failed to load: {_exception_line(error)}{_hint(error)}"))

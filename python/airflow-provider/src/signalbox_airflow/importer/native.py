@@ -268,8 +268,12 @@ class Native:
             raise NeedsAirflow("it has a secret from the environment")
         known = set(self.templates.params)
         text = self.templates.render(value)
-        own = self.templates.params - known - set(self.task.dag.params)
-        constants = (self.task.params[each] for each in own)
+        constants = (
+            self.task.params[each]
+            for each in self.templates.params - known
+            if each not in self.task.dag.params
+            or self.loaded.literals.may_override(self.task, each)
+        )
         if any(self.loaded.may_vary(self.task, str(each)) for each in constants):
             raise NeedsAirflow("its params may differ each time that its file loads")
         return text

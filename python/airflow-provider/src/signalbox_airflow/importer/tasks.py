@@ -371,7 +371,9 @@ class Tasks:
         choice["choices"] = list(task.options)
         if task.defaults:
             choice["default"] = list(task.defaults) if task.multiple else task.defaults[0]
-        inputs = params.declare(task.params)
+        inputs = params.inputs(task.params)
+        if any(self.loaded.may_vary(task, each) for each in task.options):
+            self.job.note(task.task_id, "its computed options are fixed at the import")
         wait = {"approval": " ".join(task.subject.split()), "inputs": {"choice": choice} | inputs}
         if task.assigned_users:
             wait["by"] = [f"user:{user['name']}" for user in task.assigned_users]

@@ -38,7 +38,7 @@ def utc(text: str) -> Any:
 
 def current(dag: Any) -> Run:
     facts = _lookup.get("run") if _lookup.is_available() else {}
-    run = _current(dag, _conf(dag, facts.get("given", ())), facts.get("requested"))
+    run = _current(dag, _conf(dag, facts.get("given")), facts.get("requested"))
     return run._replace(start_date=utc(facts["started"]) if facts.get("started") else run.run_after)
 
 
@@ -97,13 +97,15 @@ def answer(task: Any) -> dict[str, Any]:
     }
 
 
-def _conf(dag: Any, submitted: Container[str]) -> dict[str, Any]:
+def _conf(dag: Any, submitted: Container[str] | None) -> dict[str, Any]:
     conf: dict[str, Any] = json.loads(os.environ.get("SIGNALBOX_PARAM_conf") or "{}")
-    given = _given(dag.params, "SIGNALBOX_PARAM_", submitted)
+    given = _given(dag.params, "SIGNALBOX_PARAM_", submitted or ())
     # A default that the import has copied to the job must not replace the DAG's current one.
     copied = os.environ.get("SIGNALBOX_AIRFLOW_DEFAULTS", "").split()
     stale = {k for k, v in given.items() if _imported.param_hash(k, v) in copied}
-    return {k: v for k, v in given.items() if k in submitted or k not in stale} | conf
+    # An omitted list or object parameter is empty. Only a lookup tells it from a passed one.
+    stale |= {k for k, v in given.items() if v in ([], {}) and submitted is not None}
+    return {k: v for k, v in given.items() if k in (submitted or ()) or k not in stale} | conf
 
 
 def _given(params: Any, prefix: str, submitted: Container[str] = ()) -> dict[str, Any]:
