@@ -167,6 +167,48 @@ def test_a_retry_ends_as_plain_python_does_or_warns(tmp_path, server, undoes):
     assert "stage runs again" not in ended.stderr
 
 
+OUTSIDE_STEPS = """
+from signalbox import Failed, flow, step, task
+
+def wrapped(function):
+    def wrapper(): return function()
+    return wrapper
+
+def query(sql): pass
+
+@step
+def in_step(sql): query(sql)
+@step
+def load(): return CURRENT
+@step(retry_delay_seconds=1, log_prints=True)
+def send(): return task.info().attempt > 1
+
+@flow(retries={"count": 1, "delay": "0s"})
+@wrapped
+def outside():
+    global CURRENT
+    CURRENT = task.info().attempt
+    query("DELETE FROM orders")
+    in_step("DROP TABLE staging")
+    load()
+    if not send():
+        return Failed(message="not sent")
+"""
+
+
+@pytest.mark.exhaustive
+def test_a_retry_warns_of_what_the_flow_does_outside_its_steps(tmp_path, server):
+    project = Project(tmp_path, server)
+    project.write("flows.py", OUTSIDE_STEPS)
+    ended = project.cli("run", "flows.py")
+    status = json.loads(project.cli("status", "outside", "--json").stdout)
+
+    assert "RuntimeError: not sent" in ended.stderr
+    assert status["state"] == "SUCCEEDED"
+    assert [each["code"] for each in status["warningDetails"]] == ["step.other-globals", "step.after-clean-up"]
+    assert "DELETE FROM orders" in status["warnings"][1]
+
+
 class Scaler:
     def __init__(self, factor):
         self.factor = factor

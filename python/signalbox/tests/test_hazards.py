@@ -59,6 +59,8 @@ CASES = [
     ("open('a.csv', 'w').close()", "print('b.csv')", "", None),
     ("open('a.csv', 'w').close()", "open('a.csv', 'w').close()", "", None),
     ("value['more'] = 1", "", "first(make())", None),
+    ("value['rows'].append(1)", "", "made = make()\nfor each in months(): first(made)", ARGUMENT),
+    ("open(value, 'w').close()", "print(os.path.exists(value))", "first('a.csv'); second('a.csv')", FILE),
     ("open('a.csv', 'w').close()", "os.path.exists('a.csv')", "first.with_options(artifacts='a.csv')(); second()", None),
     ("value['rows'][0] = 2; return 1", "", "made = make(); first(made); show(made)", ARGUMENT),
     ("value['rows'][0] = 2; return 1", "", "made = make(); first(made); show(made['rows'])", ARGUMENT),

@@ -17,7 +17,7 @@ if TYPE_CHECKING:
     from signalbox._client._blocking import Client, Execution, Run
     from signalbox._client._steps import AsyncStream, Stream
     from signalbox._flow import JobError, flow, job, task
-    from signalbox._futures import allow_failure, as_completed, unmapped, wait
+    from signalbox._futures import Completed, Failed, allow_failure, as_completed, unmapped, wait
     from signalbox._results import Result
     from signalbox._step import step
     from signalbox.errors import SignalboxError
@@ -31,7 +31,9 @@ __all__ = [
     "AsyncStream",
     "Changes",
     "Client",
+    "Completed",
     "Execution",
+    "Failed",
     "JobError",
     "Result",
     "Run",
@@ -57,7 +59,7 @@ _MODULES = {
     "_client._async": ("AsyncClient", "AsyncExecution", "AsyncRun"),
     "_client._blocking": ("Client", "Execution", "Run"),
     "_flow": ("JobError", "flow", "job", "task"),
-    "_futures": ("allow_failure", "as_completed", "unmapped", "wait"),
+    "_futures": ("Completed", "Failed", "allow_failure", "as_completed", "unmapped", "wait"),
     "_step": ("step",),
     "_results": ("Result",),
     "_client._steps": ("AsyncStream", "Stream"),

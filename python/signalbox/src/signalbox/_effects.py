@@ -19,6 +19,7 @@ if TYPE_CHECKING:
 
 _FILES_MAX = 50
 _DATA = ("builtins", "collections", "numpy", "pandas", "polars", "types")
+_PLAIN = ("builtins", "datetime", "decimal", "pathlib", "uuid")
 # A global whose hash takes longer is taken for a constant after a few calls have left it alone.
 _SLOW_S = 0.01
 _CALLS_TO_TRUST = 3
@@ -72,6 +73,25 @@ def _named(function: Any) -> tuple[list[str], list[types.ModuleType], set[str]]:
     own = _variables.names(function) if hasattr(function, "__code__") else set()
     helpers = {name for each in _variables.reach(function)[1:] for name in _variables.names(each)}
     return sorted(own), _variables.modules(function) if helpers else [], helpers
+
+
+def inputs(function: Any, ignored: Collection[str]) -> dict[str, str]:
+    """The hashes of the small values among the globals that the function names."""
+    variables, found = getattr(function, "__globals__", {}), {}
+    for name in _named(function)[0]:
+        value = variables.get(name, sys)
+        is_plain = type(value).__module__.partition(".")[0] in _PLAIN or _variables.is_own(
+            type(value)
+        )
+        if (
+            is_plain
+            and name not in ignored
+            and not callable(value)
+            and type(value) is not type(sys)
+        ):
+            is_small = len(_variables.state(value, 100)) < 100
+            found[name] = (is_small and _digest.of(value)) or ""
+    return {name: digest[:12] for name, digest in found.items() if digest}
 
 
 class Effects:

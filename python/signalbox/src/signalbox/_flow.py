@@ -159,6 +159,18 @@ class Flow(Task):
         return self.as_job().test(params)
 
 
+def _named(function: Any) -> Any:
+    """Completes a decorator's wrapper that lacks `functools.wraps`."""
+    if "<locals>" in getattr(function, "__qualname__", "") and not hasattr(function, "__wrapped__"):
+        held: list[Any] = [*_variables(function)[1].values()]
+        # The wrapped function is being defined, so its module does not have it yet.
+        inner = [x for x in held if hasattr(x, "__globals__") and "<" not in x.__qualname__]
+        inner = [x for x in inner if x.__qualname__.partition(".")[0] not in x.__globals__]
+        if len(inner) == 1:
+            functools.update_wrapper(function, inner[0])
+    return function
+
+
 def finished(result: object) -> Any:
     """Waits for the steps that a function has submitted."""
     futures = sys.modules.get("signalbox._futures")
@@ -171,7 +183,7 @@ def flow(function: Any = None, /, **keys: object) -> Any:
         return functools.partial(flow, **keys)
     if not callable(function):
         raise JobError("give the keys of @flow by name, as in @flow(schedule=...)")
-    made = Flow(function, keys)
+    made = Flow(_named(function), keys)
     if defined is not None:
         defined.append((made.as_job(), _importing()))
     return made

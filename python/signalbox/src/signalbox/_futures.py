@@ -61,6 +61,17 @@ class State(Generic[_R]):
         return self._error or self._value
 
 
+def Completed(message: str | None = None, data: Any = None, name: str = "") -> State[Any]:
+    """A function that returns this has the result `data`."""
+    print(*filter(None, (name, message)), sep=": ", end="\n" * bool(name or message))
+    return State(data)
+
+
+def Failed(message: str | None = None, name: str = "") -> State[Any]:
+    """A function that returns this raises a RuntimeError."""
+    return State(error=RuntimeError(message or name or "failed"))
+
+
 class allow_failure:
     """An argument whose futures stand for their exceptions if they have failed."""
 
@@ -180,7 +191,7 @@ def map_over(step: Callable[..., Any], args: Any, kwargs: dict[str, Any]) -> Any
 
 def finish(result: object) -> Any:
     """Waits for all calls, and raises the first exception that nothing has read."""
-    result = resolved(result)
+    result = result.result() if isinstance(result, State) else resolved(result)
     unread = _unread.get(_unread_of_process)
     while unread:
         for each in list(unread):

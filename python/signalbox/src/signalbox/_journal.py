@@ -18,6 +18,7 @@ if TYPE_CHECKING:
     Record = dict[str, Any]
 
 _PREFIXES = ("step/", "steps/", "step-part/")
+_FAILED = "-failed"
 _LOOSE_MAX = 500
 _LOOSE_BYTES_MAX = 100_000
 # The worker stores a longer value as a file, of which only a reference counts as loose.
@@ -37,6 +38,7 @@ class Journal:
         self.attempt = "-".join(
             os.environ.get("SIGNALBOX_" + each, "") for each in ("RUN", "ATTEMPT_NUMBER")
         )
+        self.reused = 0
         self._lock = _thread.allocate_lock()
         self._records: dict[str, Record] = {}
         self._loose: dict[str, Record] = {}
@@ -94,6 +96,14 @@ class Journal:
         with self._lock:
             self._taken.discard(key)
             self._names[call] = min(self._names[call], int(number))
+
+    def has_failed(self) -> bool:
+        """Whether an earlier attempt has ended with an exception."""
+        return _FAILED in self._records
+
+    def mark_failed(self) -> None:
+        """A step that has returned False may be the cause, so it is not reused after this."""
+        self.add(_FAILED, {"name": _FAILED}, [])
 
     def take_clean_ups(self) -> str:
         """Names the calls that may have undone the work of others. Empty after the first time."""

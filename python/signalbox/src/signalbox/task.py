@@ -226,7 +226,7 @@ def _with_zone(time: dt.date | str) -> dt.date | str:
 def _append(lines: bytes) -> None:
     with open(_variable("SIGNALBOX_VALUES"), "ab") as file:
         file.write(lines)
-    if steps := sys.modules.get("signalbox._step"):
+    if steps := sys.modules.get("signalbox._step_call"):
         steps.wrote(lines)
 
 

@@ -5,7 +5,6 @@ import contextlib
 import functools
 import os
 import re
-import subprocess
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
@@ -43,15 +42,9 @@ class _Project:
         self._sent, self._options = sent, options
         self._carried: dict[str, list[Path]] = {}
         self._left_out: list[Path] = []
-        self._tracked: set[Path] = set()
-        with contextlib.suppress(OSError):
-            command = ["git", "ls-files", "-z", "--recurse-submodules"]
-            git = subprocess.run(command, cwd=options.project, capture_output=True, check=False)
-            files = (options.project / each for each in os.fsdecode(git.stdout).split("\0"))
-            self._tracked = {each for file in files for each in (file, *file.parents)}
-        self._walk(options.project, [], False)
+        self._walk(options.project, [])
 
-    def _walk(self, directory: Path, rules: list[tuple[Path, Any]], in_ignored: bool) -> bool:
+    def _walk(self, directory: Path, rules: list[tuple[Path, Any]]) -> bool:
         """Applies the rules of a job's `assets`. Returns whether the directory has a sent file."""
         entries = []
         for name in (".git/info/exclude", ".gitignore"):
@@ -65,9 +58,8 @@ class _Project:
             end = "/" * path.is_dir()
             matches = [e for at, e in rules if e.match_file(f"{path.relative_to(at)}{end}")]
             is_sent = any(path.is_relative_to(e) or e.is_relative_to(path) for e in self._sent)
-            is_ignored = in_ignored or bool(matches and matches[-1].include)
-            is_sent &= path.name != ".env" and (not is_ignored or path in self._tracked)
-            if is_sent and (not end or self._walk(path, rules, is_ignored)):
+            is_sent &= path.name != ".env" and not (matches and matches[-1].include)
+            if is_sent and (not end or self._walk(path, rules)):
                 has_files = True
                 self._carried.setdefault(path.name, []).append(path)
             elif not self._options.to.is_relative_to(path):

@@ -89,7 +89,7 @@ def record(tracer: Tracer) -> None:
     last = dict.fromkeys(map(id, _parts(tracer.returned)), "the job's result")
     for step in reversed(steps if tracer.version > 1 else []):
         for name, value in step.passed.items():
-            later = last.get(id(value))
+            later = last.get(id(value)) or ("the next iteration" if _outlives(value, step) else "")
             is_beside = (
                 step.in_parallel and later in tracer.steps and tracer.steps[later].in_parallel
             )
@@ -102,6 +102,14 @@ def record(tracer: Tracer) -> None:
     for step in (certain[:1] or able) if tracer.hazards else ():
         lines = "\n".join(f"{code}: {text}" for code, text in tracer.hazards.items())
         step.keys["env"] = {**step.keys.get("env", {}), _VARIABLE: lines.replace("$", "")}
+
+
+def _outlives(value: object, step: Step) -> bool:
+    """Whether the value is a result from before the task's loop."""
+    source = value._operands[0] if isinstance(value, Value) and value._tag == "result" else None
+    return bool(
+        source and step.loop and step.loop.is_sequential() and not step.loop.contains(source)
+    )
 
 
 def _is_mutable(value: object) -> bool:

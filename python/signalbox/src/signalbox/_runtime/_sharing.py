@@ -55,7 +55,7 @@ class Watch:
                 )
         if self._home and self._others:
             kept = [*kept, *json.loads(outputs.get(ARTIFACTS, "[]"))]
-            self._check_files(self._home, kept, f"{params} {outputs}")
+            self._check_files(self._home, kept, str(params), str(outputs))
 
     def _is_only_set(self, variable: str) -> bool:
         """Whether it is another module's, and this task has no use for it. Its readers are not loaded."""
@@ -67,7 +67,7 @@ class Watch:
             and sum(name in _variables.names(each) for each in functions) == 1
         )
 
-    def _check_files(self, home: str, kept: Sequence[str], mentioned: str) -> None:
+    def _check_files(self, home: str, kept: Sequence[str], params: str, outputs: str) -> None:
         left = []
         for path, now in _variables.listing(home).items():
             name = path[len(home) + 1 :]
@@ -77,7 +77,8 @@ class Watch:
                 patterns = [
                     x for each in theirs for x in ([each] if isinstance(each, str) else each)
                 ]
-                if name not in mentioned and not _matches(name, [*kept, *patterns]):
+                is_passed = name in outputs or (name in params and path in self._files)
+                if not is_passed and not _matches(name, [*kept, *patterns]):
                     left.append(name)
         shared = _variables.reach(self._function) if left else []
         for other in self._others if left else ():
@@ -90,6 +91,9 @@ class Watch:
                 patterns += (
                     "*" + each for each in texts if each.startswith(".") and each[1:].isalnum()
                 )
+            if functions and functions[0].__code__.co_argcount:
+                # It may get the same argument.
+                patterns += (each for each in left if each in params)
             # Otherwise a task that lacks a new file fails, or else writes its own.
             appends = "open" in names and texts & {"a", "a+", "ab"}
             is_tolerant = appends or names & (_LISTINGS | _TESTS)

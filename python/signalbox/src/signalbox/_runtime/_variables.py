@@ -13,7 +13,7 @@ from itertools import islice
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Iterator
+    from collections.abc import Callable, Collection, Iterable, Iterator
     from typing import Any
 
 ITEMS_MAX = 2000
@@ -184,13 +184,14 @@ def _named(function: Any) -> list[Any]:
     return found
 
 
-def reach(start: Any) -> list[Any]:
+def reach(start: Any, is_skipped: Callable[[Any], bool] = lambda _: False) -> list[Any]:
     """The function, and those of the project that it may call."""
     found = list(filter(None, [_function(start)]))
     for function in found:
         values = _named(function)
         kinds = [x if isinstance(x, type) else type(x) for x in values]
         values += (x for kind in kinds for c in kind.__mro__ if is_own(c) for x in vars(c).values())
+        values = [each for each in values if not (callable(each) and is_skipped(each))]
         found += dict.fromkeys(x for x in map(_function, values) if x and x not in found)
     return found
 

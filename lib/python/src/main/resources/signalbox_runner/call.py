@@ -43,7 +43,7 @@ def run(options: Options, params: Params) -> None:
             is_shared = type(function).__name__ == "Task"
             own = home if "artifacts" in options else None
             sharing = _sharing.Watch(function, None, own) if is_shared else None
-            result = _finished(_call(function, arguments))
+            result = _finished(function, _call(function, arguments))
             watch.ended()
             lists = options.get("lists", "").split(",")
             outputs = _outputs.of(function, result, files, lists, settings | {"origin": origin})
@@ -58,25 +58,25 @@ def run(options: Options, params: Params) -> None:
 
         os.environ.update({"SIGNALBOX_PARAM_" + key: each[0] for key, each in params.items()})
         runpy.run_path(os.path.abspath(module), run_name="__main__")
-        _finished(None)
+        _finished(None, None)
 
     def work() -> None:
         try:
             (call if name else script)()
         except BaseException as error:
-            if steps := sys.modules.get("signalbox._step"):
+            if steps := sys.modules.get("signalbox._step_call"):
                 steps.failed(error)
             raise
 
     process.guarded(work)
 
 
-def _finished(result: object) -> object:
+def _finished(function: object, result: object) -> object:
     """Waits for the steps that the task has submitted, and checks its calls of steps."""
     futures = sys.modules.get("signalbox._futures")
     result = futures.finish(result) if futures else result
-    if steps := sys.modules.get("signalbox._step"):
-        steps.ended()
+    if steps := sys.modules.get("signalbox._step_call"):
+        steps.ended(function)
     return result
 
 

@@ -1,24 +1,21 @@
 package dev.signalbox.cli.source;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.eclipse.jgit.ignore.FastIgnoreRule;
 import org.jspecify.annotations.Nullable;
 
-/** Decides which files below a directory git ignores. It runs git only for its index. */
+/** Decides which files below a directory git ignores, without running git. */
 final class GitIgnore {
   static final String GIT = ".git";
 
@@ -33,7 +30,6 @@ final class GitIgnore {
   private final List<FastIgnoreRule> overrides;
   private final Map<Path, List<FastIgnoreRule>> byDirectory = new HashMap<>();
   private final Map<Path, Boolean> decided = new HashMap<>();
-  private @Nullable Set<String> tracked;
 
   /**
    * Creates a matcher.
@@ -48,52 +44,9 @@ final class GitIgnore {
     this.overrides = parse(overrides.stream());
   }
 
-  /**
-   * Whether the path, relative to the root, or a directory on the way to it is ignored. Only the
-   * overrides can ignore a tracked file, or a directory that has one.
-   */
+  /** Whether the path, relative to the root, or a directory on the way to it is ignored. */
   boolean ignores(String name) throws IOException {
-    Path path = root.resolve(name);
-    return ignores(path) && (isExcluded(path) || !tracked().contains(name));
-  }
-
-  private boolean isExcluded(Path path) {
-    return !path.equals(root)
-        && (path.endsWith(GIT)
-            || isExcluded(Objects.requireNonNull(path.getParent()))
-            || lastMatch(overrides, root.relativize(path), Files.isDirectory(path))
-                .filter(FastIgnoreRule::getResult)
-                .isPresent());
-  }
-
-  /** The files in git's index and their directories, relative to the root. */
-  private Set<String> tracked() {
-    if (tracked == null) {
-      tracked = new HashSet<>();
-      for (String file : listIndex().split("\0", -1)) {
-        for (int end = file.length(); end > 0; end = file.lastIndexOf('/', end - 1)) {
-          tracked.add(file.substring(0, end));
-        }
-      }
-    }
-    return tracked;
-  }
-
-  private String listIndex() {
-    if (top == null || !Files.exists(top.resolve(GIT))) {
-      return "";
-    }
-    // The repository's configuration could name any program as its file system monitor.
-    ProcessBuilder git =
-        new ProcessBuilder("git", "-c", "core.fsmonitor=", "ls-files", "-z", "--recurse-submodules")
-            .directory(root.toFile())
-            .redirectError(ProcessBuilder.Redirect.DISCARD);
-    try (InputStream output = git.start().getInputStream()) {
-      return new String(output.readAllBytes(), StandardCharsets.UTF_8);
-    } catch (IOException e) {
-      // If git is not installed, the patterns alone decide.
-      return "";
-    }
+    return ignores(root.resolve(name));
   }
 
   private boolean ignores(Path path) throws IOException {

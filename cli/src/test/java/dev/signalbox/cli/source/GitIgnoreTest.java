@@ -70,24 +70,6 @@ class GitIgnoreTest {
     compareWithGit(30);
   }
 
-  @Test
-  void onlyExcludeLeavesOutATrackedFile() throws Exception {
-    Path root = repository.resolve("project");
-    for (String name : List.of("a.csv", "b.csv", "out/in/a", "out/in/b", "out/b", "x/a.csv")) {
-      Files.createDirectories(root.resolve(name).getParent());
-      Files.writeString(root.resolve(name), "");
-    }
-    Files.writeString(repository.resolve(".gitignore"), "*.csv\nout/\n");
-    git("init", "-q");
-    git("add", "-f", "project/a.csv", "project/out/in/a", "project/x/a.csv");
-
-    AssetFiles files = new AssetFiles(root);
-    files.enter(new ProjectAssets(".", List.of(), List.of("x/"), false));
-    files.read("");
-
-    assertThat(files.names()).containsExactlyInAnyOrder("a.csv", "out/in/a");
-  }
-
   private void compareWithGit(int seeds) throws Exception {
     git("init", "-q");
     Set<String> ours = new TreeSet<>();

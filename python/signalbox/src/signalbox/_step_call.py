@@ -1,0 +1,299 @@
+"""Reuses or records one call of a step, and checks the calls of a whole attempt."""
+
+from __future__ import annotations
+
+import _thread
+import binascii
+import json
+import os
+import sys
+import time
+from collections import deque
+from contextvars import ContextVar
+
+from signalbox import _digest, _effects, _recorded, _step_log, checkpoint
+from signalbox._journal import Journal
+from signalbox._runtime import _variables
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from typing import Any
+
+    from signalbox._step import Options
+
+# A shorter part of a secret result, such as a user's name, would match ordinary text.
+_PART_CHARS_MIN = 8
+_SECRET_BYTES_MAX = 9_500
+
+_current: ContextVar[Call | None] = ContextVar("step", default=None)
+_lock = _thread.allocate_lock()
+_journals: dict[int, Journal] = {}
+_secrets: set[str] = set()
+_warned: set[str] = set()
+# For each recent call in an exception's handler: the exception, the key, the name, and whether it may undo.
+_handlers: deque[tuple[BaseException, str, str, bool]] = deque(maxlen=20)
+_DELETIONS = ("create or replace table ", "delete from ", "drop table ", "truncate ")
+# The texts with such a statement that steps have got as arguments.
+_deletions_in_steps: set[str] = set()
+
+
+class Call:
+    """One call of a step in a task."""
+
+    key: str
+
+    def __init__(self, options: Options, args: Any, kwargs: Any) -> None:
+        self.options, self.parent = options, _current.get()
+        self.journal = _journal()
+        self.arguments = options.arguments(args, kwargs)
+        self.digests = {name: _digest.of(each) for name, each in self.arguments.items()}
+        # A reused step does not call its inner steps, so those count their occurrences apart.
+        scope = self.parent.key if self.parent else ""
+        files = _effects.contents(_recorded.items(list(self.arguments.values()))[:100])
+        call = _digest.of_text(repr((scope, options.identity, sorted(self.digests.items()), files)))
+        self.given = _recorded.items([*args, *kwargs.values(), *options.variables().values()])
+        self.handled = None if self.parent else sys.exc_info()[1]
+        """The exception in whose `except` or `finally` block the call is made."""
+        _deletions_in_steps.update(str(each) for each in self.given if _is_deletion(each))
+        self.globals = _effects.inputs(options.inner, options.ignore)
+        self.inner_problem = ""
+        self.key, self.record = self.journal.take(call)
+        self.name = self.record["name"] if self.record else self.journal.new_name(options.name)
+        self.started = time.time()
+        self.outputs: list[bytes] = []
+        self.held: list[tuple[Any, str]] = []
+
+    def reuse(self) -> list[Any]:
+        """A list with the recorded result, or an empty one if the function must run."""
+        record = self.record
+        if not record or self.options.always or record.get("failing"):
+            return []
+        if record.get("is_false") and self.journal.has_failed():
+            return []
+        problem = record.get("problem")
+        if not problem:
+            try:
+                data = binascii.a2b_base64(self.journal.result(self.key, record))
+                result = _recorded.load(data, self.arguments)
+            except Exception as error:  # noqa: BLE001 - the code may have changed
+                problem = f"its result cannot be read: {error}"
+            else:
+                lost = _effects.lost(record.get("files", {}))
+                if not lost:
+                    _secrets.update(record.get("masks", ()))
+                    if record.get("outputs"):
+                        _write_outputs(record["outputs"].encode())
+                    _step_log.report(self.name, "REUSED", self.started)
+                    self.journal.reused += 1
+                    self._warn_of_reuse(record.get("globals", {}))
+                    return [result]
+                problem = f"its file {os.path.basename(lost)} is gone or has changed"
+        _warn(
+            "step.repeated",
+            f"the step {self.options.name} runs again, because {problem}. Later steps are still"
+            " reused, so it must not undo their work",
+        )
+        return []
+
+    def _warn_of_reuse(self, then: dict[str, str]) -> None:
+        for name in (each for each in then if then[each] != self.globals.get(each, then[each])):
+            _warn(
+                "step.other-globals",
+                f"the step {self.options.name} is reused, although the global {name} had another"
+                ' value then; pass it as an argument, or list it in "ignore"',
+            )
+        if names := self.journal.take_clean_ups():
+            _warn(
+                "step.after-clean-up",
+                f"an earlier attempt called {names} as it failed, and this one reuses"
+                f" {self.options.name}. Set undoes=True on a step that deletes the work of others,"
+                " and undoes=False on one that does not",
+            )
+
+    def __enter__(self) -> None:
+        if self.handled and self.options.undoes:
+            self.journal.clear()
+        elif self.handled:
+            _handlers.append((self.handled, self.key, self.name, self.options.undoes is None))
+        _step_log.report(self.name, "RUNNING", self.started)
+        self.effects = _effects.Effects(self.options.inner, self.options.ignore)
+        self.tokens: tuple[Any, ...] = (
+            _current.set(self),
+            _step_log.prefix.set(f"[{self.name}] "),
+            _step_log.held.set(self.held if self.options.secret else _step_log.held.get()),
+        )
+
+    def __exit__(self, kind: object, error: BaseException | None, trace: object) -> None:
+        _step_log.end(f"[{self.name}] ")
+        self.effects.stop()
+        for token in self.tokens:
+            token.var.reset(token)
+        if error is not None:
+            self.journal.give_back(self.key)
+            self._report("FAILED", f"{type(error).__name__}: {error}")
+
+    def finish(self, result: object) -> None:
+        """Records the call, and returns when that is durable."""
+        masks = _masks(result) if self.options.secret else []
+        _secrets.update(masks)
+        change = "it always runs" if self.options.always else self._change()
+        record = {"problem": change} if change else self._record(result)
+        if self.parent and self.options.always:
+            self.parent.inner_problem = f"it calls {self.options.name}, which always runs"
+        elif self.parent and change:
+            self.parent.inner_problem = f"it calls {self.options.name}, which has to run again"
+        if not self.options.secret and _secrets and "result" in record:
+            data = binascii.a2b_base64(record["result"])
+            masks = [x for x in list(_secrets) if x.encode(errors="surrogatepass") in data]
+        if self.options.secret and "result" in record:
+            # The masks also mark the record as secret, so it needs one.
+            masks = masks or [self.key]
+        if masks and len(json.dumps([masks, record])) > _SECRET_BYTES_MAX:
+            record = {"problem": "its result has a secret, and is too large to be encrypted"}
+        try:
+            if not (self.handled and self.options.undoes):
+                self.journal.add(
+                    self.key, record | {"name": self.name, "due": self._is_due()}, masks
+                )
+        except checkpoint.CheckpointError as error:
+            # No `except Exception` around the call may take this for a failure of the step.
+            raise SystemExit(f"cannot record the step {self.name}: {error}") from None
+        problem = "" if self.options.always else record.get("problem", "")
+        self._report("SUCCEEDED", problem and f"not recorded, because {problem}")
+
+    def _is_due(self) -> bool:
+        """Whether a later attempt's main process is expected to make this call too."""
+        pools = sys.modules.get("multiprocessing")
+        return not (self.parent or self.options.always or (pools and pools.parent_process()))
+
+    def _report(self, state: str, message: str) -> None:
+        for stream, line in self.held:
+            stream.line(line)
+        _step_log.report(self.name, state, self.started, message)
+
+    def _change(self) -> str:
+        """What the call has changed in the process. Its callers have to run again too."""
+        for name, before in self.digests.items():
+            if before is not None and _digest.of(self.arguments[name]) != before:
+                return f'it changes {name}; return the change, or list it in "ignore"'
+        return self.effects.problem(self.given) or self.inner_problem
+
+    def _record(self, result: object) -> dict[str, Any]:
+        for name in (name for name, digest in self.digests.items() if digest is None):
+            return {"problem": f'its argument {name} cannot be compared; list it in "ignore"'}
+        try:
+            data = _recorded.dump(result, self.arguments)
+        except Exception as error:  # noqa: BLE001 - each library has its own error for that
+            return {"problem": f"its result cannot be pickled: {error}"[:200]}
+        record: dict[str, Any] = {"result": binascii.b2a_base64(data, newline=False).decode()}
+        if files := self.effects.files(_recorded.items(result)[:100]):
+            record["files"] = files
+        if self.globals:
+            record["globals"] = self.globals
+        if result is False:
+            record["is_false"] = True
+        if self.outputs:
+            record["outputs"] = b"".join(self.outputs).decode()
+        return record
+
+
+def _journal() -> Journal:
+    with _lock:
+        if os.getpid() not in _journals:
+            _step_log.install()
+            given = os.environ.get("SIGNALBOX_SECRET_VARIABLES", "").split()
+            _secrets.update(x for x in map(os.getenv, given) if x and len(x) >= _PART_CHARS_MIN)
+            _journals[os.getpid()] = Journal()
+        return _journals[os.getpid()]
+
+
+def _warn(code: str, text: str) -> None:
+    import importlib
+
+    if text in _warned:
+        return
+    _warned.add(text)
+    importlib.import_module("signalbox.task")._warn(code, text)
+
+
+def failed(error: BaseException) -> None:
+    """Marks the calls that have handled the exception that ends the attempt. They are not reused."""
+    journal = _journals.get(os.getpid())
+    if not journal or (isinstance(error, SystemExit) and not error.code):
+        return
+    if journal.reused:
+        print(
+            f"signalbox: {journal.reused} steps were reused; `signalbox retry --task` runs them all",
+            file=sys.stderr,
+        )
+    if isinstance(error, Exception):
+        journal.mark_failed()
+    causes: list[BaseException] = [error]
+    for each in causes:
+        causes += (x for x in (each.__cause__, each.__context__) if x and x not in causes)
+    for handled, key, name, may_undo in list(_handlers):
+        if any(handled is each for each in causes):
+            journal.add(key, {"name": name, "failing": True, "may_undo": may_undo}, [])
+
+
+def _is_deletion(value: object) -> bool:
+    return type(value) is str and (" ".join(value[:200].lower().split()) + " ").startswith(
+        _DELETIONS
+    )
+
+
+def ended(function: object) -> None:
+    """Warns if the task's function has done less, or undone more, than its reused calls assume."""
+    journal = _journals.get(os.getpid())
+    if journal and journal.reused:
+        # Drivers do not report their statements, so the function's text has to do.
+        plain = _variables.reach(function, lambda each: "submit" in getattr(each, "__dict__", ()))
+        for text in sorted(filter(_is_deletion, _variables.texts(plain))):
+            if not any(text in each for each in _deletions_in_steps):
+                _warn(
+                    "step.after-clean-up",
+                    f"steps were reused, but {' '.join(text.split())[:60]} is outside a step, so"
+                    " it may have deleted their work; move it into one",
+                )
+    if journal and (names := journal.unused()):
+        _warn(
+            "step.other-calls",
+            f"an earlier attempt finished {len(names)} calls that this one has not made with the"
+            f" same arguments, so their work may be repeated: {', '.join(names[:10])}",
+        )
+
+
+def _masks(result: object) -> list[str]:
+    texts = (
+        x.decode(errors="ignore") if isinstance(x, bytes) else x for x in _recorded.items(result)
+    )
+    least = 1 if isinstance(result, (str, bytes)) else _PART_CHARS_MIN
+    return sorted({each for each in texts if isinstance(each, str) and len(each) >= least})
+
+
+def _write_outputs(lines: bytes) -> None:
+    with open(os.environ["SIGNALBOX_VALUES"], "ab") as file:
+        file.write(lines)
+    wrote(lines)
+
+
+def wrote(lines: bytes) -> None:
+    """Records the outputs, events and warnings of the running steps, to repeat them on reuse."""
+    call = _current.get()
+    while call:
+        call.outputs.append(lines)
+        call = call.parent
+
+
+def begin(options: Options, args: Any, kwargs: Any) -> Call | None:
+    """None where a step is a plain call."""
+    flow = sys.modules.get("signalbox._flow")
+    if flow and flow.active():
+        raise flow.JobError(
+            f"the step {options.name} would run when the job is compiled; call it inside a task,"
+            " or use @flow instead of @job"
+        )
+    try:
+        return Call(options, args, kwargs) if checkpoint._is_durable() else None
+    except checkpoint.CheckpointError as error:
+        raise SystemExit(f"cannot start the step {options.name}: {error}") from None
