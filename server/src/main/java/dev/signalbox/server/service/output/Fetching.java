@@ -102,6 +102,8 @@ public final class Fetching {
       FetchResponse response;
       do {
         response = once(token, filling);
+        // An empty page may have passed hidden lines, which the next try must not read again.
+        token = tokens.decode(response.getToken()).orElseThrow();
       } while (!response.getEnd()
           && response.getResponsesCount() == 0
           && watch.awaitUntil(deadline));
