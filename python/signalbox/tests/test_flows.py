@@ -24,19 +24,19 @@ class Plain:
 @flow
 def main(
     names, dry, code, url: Url, rate: float = 0.00001, plain=Plain(),
-    stage: str = os.getenv("SIGNALBOX_TASK", "compiler"), limit=2 + 3, tables=TABLES, on=not False, *more, **keys,
+    stage: str = os.getenv("SIGNALBOX_TASK", "compiler"), models: list[dict] | list[str] | None = None, limit=2 + 3, tables=TABLES, on=not False, *more, **keys,
 ):
-    print("got", names, dry, repr(code), url.host(), rate, plain.size, stage, limit + 1, tables, on)
+    print("got", names, dry, repr(code), url.host(), rate, plain.size, stage, limit + 1, tables, on, models)
 """
 
 
 def test_parameters_are_those_of_a_call(tmp_path, server):
     project = Project(tmp_path, server)
     project.write("flows.py", PARAMETERS)
-    given = ['names=["a", "b"]', "dry=false", "code=007", "url=http://h/p", "limit=7"]
+    given = ['names=["a", "b"]', "dry=false", "code=007", "url=http://h/p", "limit=7", 'models=["m"]']
     ended = project.cli("run", "flows.py", *(f"--param={each}" for each in given))
 
-    assert "got ['a', 'b'] False '007' h 1e-05 3 main 8 ['t'] True" in ended.stdout, ended.stderr
+    assert "got ['a', 'b'] False '007' h 1e-05 3 main 8 ['t'] True ['m']" in ended.stdout, ended.stderr
 
 
 HELPERS = """
@@ -191,6 +191,7 @@ def outside():
     query("DELETE FROM orders")
     in_step("DROP TABLE staging")
     load()
+    in_step("TRUNCATE sent")
     if not send():
         return Failed(message="not sent")
 """
@@ -205,8 +206,8 @@ def test_a_retry_warns_of_what_the_flow_does_outside_its_steps(tmp_path, server)
 
     assert "RuntimeError: not sent" in ended.stderr
     assert status["state"] == "SUCCEEDED"
-    assert [each["code"] for each in status["warningDetails"]] == ["step.other-globals", "step.after-clean-up"]
-    assert "DELETE FROM orders" in status["warnings"][1]
+    assert [each["code"] for each in status["warningDetails"]] == ["step.other-globals", "step.repeated", "step.after-clean-up"]
+    assert "DELETE FROM orders" in status["warnings"][2]
 
 
 class Scaler:

@@ -17,7 +17,15 @@ if TYPE_CHECKING:
     from signalbox._client._blocking import Client, Execution, Run
     from signalbox._client._steps import AsyncStream, Stream
     from signalbox._flow import JobError, flow, job, task
-    from signalbox._futures import Completed, Failed, allow_failure, as_completed, unmapped, wait
+    from signalbox._futures import (
+        Cancelled,
+        Completed,
+        Failed,
+        allow_failure,
+        as_completed,
+        unmapped,
+        wait,
+    )
     from signalbox._results import Result
     from signalbox._step import step
     from signalbox.errors import SignalboxError
@@ -29,6 +37,7 @@ __all__ = [
     "AsyncExecution",
     "AsyncRun",
     "AsyncStream",
+    "Cancelled",
     "Changes",
     "Client",
     "Completed",
@@ -59,7 +68,15 @@ _MODULES = {
     "_client._async": ("AsyncClient", "AsyncExecution", "AsyncRun"),
     "_client._blocking": ("Client", "Execution", "Run"),
     "_flow": ("JobError", "flow", "job", "task"),
-    "_futures": ("Completed", "Failed", "allow_failure", "as_completed", "unmapped", "wait"),
+    "_futures": (
+        "Cancelled",
+        "Completed",
+        "Failed",
+        "allow_failure",
+        "as_completed",
+        "unmapped",
+        "wait",
+    ),
     "_step": ("step",),
     "_results": ("Result",),
     "_client._steps": ("AsyncStream", "Stream"),

@@ -72,6 +72,11 @@ def Failed(message: str | None = None, name: str = "") -> State[Any]:
     return State(error=RuntimeError(message or name or "failed"))
 
 
+def Cancelled(message: str | None = None, name: str = "") -> State[Any]:
+    """Like `Failed`: a task cannot cancel its own run."""
+    return Failed(message, name or "cancelled")
+
+
 class allow_failure:
     """An argument whose futures stand for their exceptions if they have failed."""
 

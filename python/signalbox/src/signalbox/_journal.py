@@ -39,6 +39,7 @@ class Journal:
             os.environ.get("SIGNALBOX_" + each, "") for each in ("RUN", "ATTEMPT_NUMBER")
         )
         self.reused = 0
+        self.last_reused: Any = None
         self._lock = _thread.allocate_lock()
         self._records: dict[str, Record] = {}
         self._loose: dict[str, Record] = {}

@@ -30,6 +30,7 @@ _lock = _thread.allocate_lock()
 _journals: dict[int, Journal] = {}
 _secrets: set[str] = set()
 _warned: set[str] = set()
+_ran: set[str] = set()
 # For each recent call in an exception's handler: the exception, the key, the name, and whether it may undo.
 _handlers: deque[tuple[BaseException, str, str, bool]] = deque(maxlen=20)
 _DELETIONS = ("create or replace table ", "delete from ", "drop table ", "truncate ")
@@ -85,6 +86,7 @@ class Call:
                         _write_outputs(record["outputs"].encode())
                     _step_log.report(self.name, "REUSED", self.started)
                     self.journal.reused += 1
+                    self.journal.last_reused = self
                     self._warn_of_reuse(record.get("globals", {}))
                     return [result]
                 problem = f"its file {os.path.basename(lost)} is gone or has changed"
@@ -110,11 +112,25 @@ class Call:
                 " and undoes=False on one that does not",
             )
 
+    def _warn_of_reset(self) -> None:
+        """The call before this one may have emptied a table that this one has then half filled."""
+        last, self.journal.last_reused = self.journal.last_reused, None
+        texts = _variables.texts(_variables.reach(last.options.inner)) if last else set()
+        texts.update(each for each in (last.given if last else ()) if isinstance(each, str))
+        if last and any(map(_is_deletion, texts)) and "insert" not in str(texts).lower():
+            _warn(
+                "step.repeated",
+                f"the step {self.options.name} may have done a part of its work in an earlier"
+                f" attempt, and {last.options.name}, which deletes rows, is reused; make them one step",
+            )
+
     def __enter__(self) -> None:
         if self.handled and self.options.undoes:
             self.journal.clear()
         elif self.handled:
             _handlers.append((self.handled, self.key, self.name, self.options.undoes is None))
+        _ran.add(self.options.name)
+        self._warn_of_reset()
         _step_log.report(self.name, "RUNNING", self.started)
         self.effects = _effects.Effects(self.options.inner, self.options.ignore)
         self.tokens: tuple[Any, ...] = (
@@ -175,7 +191,7 @@ class Call:
         """What the call has changed in the process. Its callers have to run again too."""
         for name, before in self.digests.items():
             if before is not None and _digest.of(self.arguments[name]) != before:
-                return f'it changes {name}; return the change, or list it in "ignore"'
+                return f'it changes {name} in place; change a copy, or list it in "ignore"'
         return self.effects.problem(self.given) or self.inner_problem
 
     def _record(self, result: object) -> dict[str, Any]:
@@ -255,7 +271,9 @@ def ended(function: object) -> None:
                     f"steps were reused, but {' '.join(text.split())[:60]} is outside a step, so"
                     " it may have deleted their work; move it into one",
                 )
-    if journal and (names := journal.unused()):
+    # A step that has not run at all has not repeated anything.
+    names = [x for x in (journal.unused() if journal else ()) if x.partition(".")[0] in _ran]
+    if names:
         _warn(
             "step.other-calls",
             f"an earlier attempt finished {len(names)} calls that this one has not made with the"

@@ -17,7 +17,7 @@ from signalbox._flow import JobError
 from signalbox._runtime import _exchange
 
 from . import _sources
-from ._references import Value, has_fields, hints, is_list, item_type
+from ._references import Value, has_fields, hints, is_list, is_union, item_type
 
 TIMES = ("tick", "window_start", "window_end", "window_date")
 TYPES: dict[object, str] = {
@@ -106,6 +106,9 @@ def declaration(hint: Any, default: object) -> object:
     members = [each for each in typing.get_args(hint) if each is not type(None)]
     if type(None) in typing.get_args(hint) and len(members) == 1:
         declared["nullable"], hint = True, members[0]
+    elif len(members) > 1 and is_union(hint) and all(map(is_list, members)):
+        hint = list
+        declared.update({"nullable": True} if default is None else {})
     choices = typing.get_args(hint) if typing.get_origin(hint) is typing.Literal else ()
     choices = choices or tuple(each.value for each in getattr(hint, "__members__", {}).values())
     if choices:
@@ -117,7 +120,7 @@ def declaration(hint: Any, default: object) -> object:
         kind = "object"
     if kind:
         declared["type"] = kind
-    if item_type(hint) in TYPES:
+    if kind == "list" and item_type(hint) in TYPES:
         declared["items"] = TYPES[item_type(hint)]
     if default is None:
         declared["required"] = False

@@ -108,7 +108,7 @@ public enum WarningCode {
   STEP_AFTER_CLEAN_UP("step.after-clean-up", "[steps](../guides/steps.md#clean-up) are reused, although other code may have deleted their work", "check the result; do that in a step, and set its `undoes`"),
   STEP_OTHER_CALLS("step.other-calls", "an attempt has not made some calls of [steps](../guides/steps.md#what-is-reused) that an earlier one had finished, so it may have repeated their work with other arguments", "check for duplicates; read the clock and other changing inputs in a step"),
   STEP_OTHER_GLOBALS("step.other-globals", "a [step](../guides/steps.md#what-is-reused) is reused, although a global that it names had another value in the recorded call", "check the result; pass the value as an argument, or list it in `ignore`"),
-  STEP_REPEATED("step.repeated", "a [step](../guides/steps.md) that an earlier attempt had finished has run again, because its call could not be recorded", "correct what the message names, or set `always=True` if the step may repeat"),
+  STEP_REPEATED("step.repeated", "a [step](../guides/steps.md) has run again, although an earlier attempt had done its work or a part of it", "correct what the message names, or set `always=True` if the step may repeat"),
   SYNC_HELD_BACK("sync.held-back", "a git sync has not applied some imported DAGs", "remove the reasons that the message names"),
   SYNC_MISSING_FILES("sync.missing-files", "a git sync has left out a submodule, a linked directory, or the content of a file in Git LFS or git-crypt", "commit the files themselves, or exclude them");
   // spotless:on

@@ -92,6 +92,16 @@ public final class RunnerScript {
         options.merge("empty", each.getKey(), (names, name) -> names + " " + name);
       }
     }
+    addFileOptions(resolved, options);
+    if (DbtState.isIn(written)) {
+      options.put("has-state", "true");
+    }
+    RunnerCall.Kind kind =
+        task instanceof Action.Dbt ? RunnerCall.Kind.DBT : RunnerCall.Kind.PYTHON;
+    return Optional.of(new RunnerCall(kind, options, params, done));
+  }
+
+  private static void addFileOptions(TaskSpec resolved, Map<String, String> options) {
     if (!resolved.container().isNone()
         && resolved.files().artifacts().stream()
             .noneMatch(path -> path.startsWith(ResultFiles.DIRECTORY))) {
@@ -101,16 +111,10 @@ public final class RunnerScript {
               + ResultFiles.DIRECTORY
               + "\"");
     }
-    if (task instanceof Action.Python && !resolved.files().workspace().isEmpty()) {
+    if (resolved.action() instanceof Action.Python && !resolved.files().workspace().isEmpty()) {
       // The runner warns of files that the task leaves in its own directory for another task.
       options.put("artifacts", String.join("\n", resolved.files().artifacts()));
     }
-    if (DbtState.isIn(written)) {
-      options.put("has-state", "true");
-    }
-    RunnerCall.Kind kind =
-        task instanceof Action.Dbt ? RunnerCall.Kind.DBT : RunnerCall.Kind.PYTHON;
-    return Optional.of(new RunnerCall(kind, options, params, done));
   }
 
   /** Tells a Python function in which form it passes values. Returns other tasks unchanged. */
