@@ -330,7 +330,8 @@ class _Run:
         watch.ended()
         outputs = _outputs.of(task, iter(result) if is_lazy else result, files, lists, call)
         kept = resolver.resolve(step.keys.get("artifacts", []))
-        sharing.ended([kept] if isinstance(kept, str) else kept, params, outputs)
+        if not self.tracer.job.only_task:
+            sharing.ended([kept] if isinstance(kept, str) else kept, params, outputs)
         return result, {name: json.loads(each) for name, each in outputs.items()}
 
     def _stub(self, step: Step, resolver: Resolver, home: Path) -> tuple[Any, dict[str, Any]]:
