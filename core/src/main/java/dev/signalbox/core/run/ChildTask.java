@@ -166,12 +166,16 @@ public record ChildTask(
 
   /** The approximate size in memory. */
   public long bytes() {
-    return (long) OBJECT_BYTES
-        + name.length()
-        + message.length()
-        + Stream.concat(needs.stream(), progress.stream())
-            .mapToLong(each -> ITEM_BYTES + (long) each.length())
-            .sum();
+    return (long) OBJECT_BYTES + name.length() + message.length() + bytes(needs) + bytes(progress);
+  }
+
+  /** No stream, because each report measures all children of its task. */
+  private static long bytes(List<String> items) {
+    long bytes = 0;
+    for (int i = 0; i < items.size(); i++) {
+      bytes += ITEM_BYTES + (long) items.get(i).length();
+    }
+    return bytes;
   }
 
   /** The same child after its process has ended without reporting its end. */
