@@ -42,6 +42,11 @@ final class SnapshotTrigger {
     entries++;
     bytes += entryBytes;
     applyNs += elapsedNs;
+    return isDue();
+  }
+
+  /** False while a snapshot is being written, so the writer asks again when it is done. */
+  synchronized boolean isDue() {
     boolean due =
         entries >= limits.entriesMax()
             || bytes >= limits.bytesMax()

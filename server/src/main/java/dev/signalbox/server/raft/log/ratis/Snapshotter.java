@@ -84,6 +84,9 @@ final class Snapshotter {
           (System.nanoTime() - startNs) / 1_000_000,
           purgeIndex);
       node.purge(purgeIndex);
+      if (trigger.isDue()) {
+        node.bridge().copyState().ifPresent(next -> writeLater(node, next));
+      }
       return true;
     } catch (IOException | RuntimeException e) {
       LOG.warn("event=snapshot_failed index={} retrying=later", index, e);

@@ -185,6 +185,19 @@ final class SnapshotTest {
   }
 
   @Test
+  void aSnapshotThatBecomesDueDuringAnotherIsWrittenWithoutAFurtherEntry() throws Exception {
+    RatisConfig config = everyEntries(10);
+    SumApplier applier = new SumApplier();
+    CompletableFuture<Boolean> gate = new CompletableFuture<>();
+    applier.holdSnapshots(gate);
+    try (RatisLog log = open(config, applier)) {
+      append(log, 1, 25);
+      gate.complete(true);
+      await(() -> log.snapshotIndex() == 25);
+    }
+  }
+
+  @Test
   void shutdownDuringASnapshotTakesAnotherOfTheFinalState() throws Exception {
     RatisConfig config = everyEntries(10);
     SumApplier applier = new SumApplier();
