@@ -1,137 +1,20 @@
-"""Steps and checkpoints, on real servers whose tasks, workers and leaders are killed."""
+"""Steps and checkpoints on a real server. test_step_crashes.py kills generated programs."""
 
-import collections
-import http.server
-import json
 import os
-import random
 import subprocess
 import sys
 import textwrap
-import threading
 
 import pytest
+from step_projects import STEPS, Project
 
 from signalbox import JobError, checkpoint, flow, job, step
-from signalbox_testing import LAUNCHER, ROOT, Server, wait_until
-
-HEADER = """\
-import asyncio, os, pathlib, time
-from concurrent.futures import ThreadPoolExecutor
-from signalbox import checkpoint, flow, step, task
-
-HERE = pathlib.Path({directory!r})
-
-def note(text):
-    with open(HERE / "witness", "a") as file:
-        file.write(text + "\\n")
-
-def crash(place):
-    # Kills the process the first time that a task gets here.
-    if task.in_task() and not (HERE / place).exists():
-        (HERE / place).touch()
-        os.kill(os.getpid(), 9)
-"""
-
-STEPS = """
-@step
-def add(a, b):
-    note(f"add {a} {b}")
-    return a + b
-
-@step
-def check(n):
-    if n % 3 == 0:
-        raise ValueError(f"{n} is a multiple of three")
-    note(f"check {n}")
-    return {"n": n, "set": {str(n), "x"}}
-
-@step
-def outer(n):
-    return add(n, 1) * add(n, 1)
-
-@step
-async def later(n):
-    await asyncio.sleep(0)
-    note(f"later {n}")
-    return -n
-
-async def gather(n):
-    return await asyncio.gather(*(later(n + each % 2) for each in range(3)))
-"""
-
-STATEMENTS = [
-    "n = add(n, {k}) % 97",
-    "for each in range({k}): n += add(1, 1)",
-    "while n % 4: n = add(n, 1)",
-    "try: n += len(check(n)['set'])\nexcept ValueError as error: n += len(str(error))",
-    "n = outer(n % 5) + n",
-    "with ThreadPoolExecutor(3) as pool: n += sum(pool.map(add, [1, 1, 2, n], [{k}] * 4))",
-    "n += sum(add.map(range({k}), n).result())",
-    "n += sum(asyncio.run(gather(n))) % 11",
-]
-
-
-class Project:
-    def __init__(self, directory, env):
-        self.directory = directory
-        self.env = os.environ | env
-
-    def write(self, text):
-        header = HEADER.format(directory=str(self.directory))
-        (self.directory / "flows.py").write_text(header + textwrap.dedent(text))
-
-    def cli(self, *words, code=0, stderr=True):
-        ended = subprocess.run(
-            [LAUNCHER, *words], cwd=self.directory, env=self.env, capture_output=True, text=True, check=False
-        )
-        assert ended.returncode == code, ended.stdout + ended.stderr
-        return ended.stdout + ended.stderr * stderr
-
-    def submit(self, *words):
-        return json.loads(self.cli("submit", "--json", *words, stderr=False))["id"]
-
-    def witness(self):
-        file = self.directory / "witness"
-        return collections.Counter(file.read_text().splitlines() if file.exists() else [])
+from signalbox_testing import Server, wait_until
 
 
 @pytest.fixture
 def project(tmp_path, server):
     return Project(tmp_path, {"SIGNALBOX_SERVER": server.address})
-
-
-def check_generated_program(project, seed):
-    rng = random.Random(seed)
-    lines = [each.format(k=rng.randint(1, 4)) for each in STATEMENTS + rng.choices(STATEMENTS, k=6)]
-    rng.shuffle(lines)
-    for number in range(3):
-        lines.insert(rng.randint(1, len(lines)), f"crash('crash{number}')")
-    body = textwrap.indent("\n".join([f"n = {seed}", *lines, "print('result', n)"]), "    ")
-    project.write(f"{STEPS}\n@flow(retries={{'count': 1, 'delay': '0s'}})\ndef main():\n{body}\n")
-    plain = subprocess.run(
-        [sys.executable, "-c", "import flows; flows.main()"],
-        cwd=project.directory, capture_output=True, text=True, check=True,
-    )
-    calls = project.witness()
-    (project.directory / "witness").unlink()
-
-    project.cli("run", "flows.py", code=1)
-    output = project.cli("retry", "main", "--failed")
-
-    assert plain.stdout in output
-    assert "warning" not in output
-    assert project.witness() == calls
-
-
-def test_a_killed_program_gives_the_result_of_plain_python_and_repeats_no_step(project):
-    check_generated_program(project, 1)
-
-
-@pytest.mark.exhaustive
-@pytest.mark.parametrize("seed", range(2, 10))
-def test_more_killed_programs(project, seed):
-    check_generated_program(project, seed)
 
 
 def test_steps_keep_their_results_secrets_outputs_and_logs(project, server):
@@ -337,81 +220,6 @@ def test_an_attempt_continues_to_store_steps_after_its_server_restarts(tmp_path)
         server.start()
         project.cli("fetch", run, "--follow")
         assert project.witness() == {"add 1 1": 1, "add 2 2": 1}
-
-
-class Service(http.server.ThreadingHTTPServer):
-    """An API that takes rows and runs jobs. It holds the 50th batch, and the job, until `go`."""
-
-    def __init__(self):
-        super().__init__(("127.0.0.1", 0), Handler)
-        self.url = f"http://127.0.0.1:{self.server_port}"
-        self.batches, self.jobs, self.polls, self.go = [], 0, 0, threading.Event()
-        threading.Thread(target=self.serve_forever, daemon=True).start()
-
-    def handle_error(self, *_):
-        """A killed task closes its connection."""
-
-
-class Handler(http.server.BaseHTTPRequestHandler):
-    def reply(self, text):
-        self.send_response(200)
-        self.end_headers()
-        self.wfile.write(text.encode())
-
-    def do_GET(self):
-        if self.path == "/rows.csv":
-            return self.reply("id\n" + "".join(f"{n}\n" for n in range(100_000)))
-        self.server.polls += 1
-        return self.reply("succeeded" if self.server.go.is_set() else "running")
-
-    def do_POST(self):
-        if self.path == "/jobs":
-            self.server.jobs += 1
-            return self.reply("job-1")
-        rows = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
-        self.server.batches.append((self.headers["Idempotency-Key"], rows))
-        if len(self.server.batches) == 50:
-            self.server.go.wait()
-        return self.reply("")
-
-    def log_message(self, *_):
-        pass
-
-
-@pytest.mark.exhaustive
-def test_the_recipes_survive_the_loss_of_their_machine_and_of_the_leader(tmp_path, cluster):
-    project, service = Project(tmp_path, cluster.env), Service()
-    recipes, api = ROOT / "examples/recipes", service.url
-    try:
-        for recipe, params, is_reached in [
-            ("remote-job.yaml", [f"api={api}"], lambda: service.polls),
-            ("send-rows/send_rows.py", [f"url={api}/rows", f"source={api}/rows.csv"], lambda: len(service.batches) == 50),
-        ]:
-            service.go.clear()
-            run = project.submit(recipes / recipe, *(f"--param={each}" for each in params))
-            wait_until("the task is half done", is_reached)
-            cluster.leader().kill()
-            [task, *_] = json.loads(project.cli("status", run, "--json"))["tasks"]
-            for server in cluster.servers:
-                if not server.running:
-                    server.start()
-            worker = task["attempts"][0]["worker"]
-            [lost] = (each for each in cluster.servers if cluster.get(each, "/v1/server")["node"] in worker)
-            lost.close()
-            service.go.set()
-            project.cli("fetch", run, "--follow")
-            [task, *_] = json.loads(project.cli("status", run, "--json"))["tasks"]
-            assert [each["state"] for each in task["attempts"]] == ["LOST", "SUCCEEDED"]
-            lost.start()
-    finally:
-        service.go.set()
-        service.shutdown()
-
-    assert service.jobs == 1
-    # Only the batch that was in flight is sent again, with the same key.
-    assert len(service.batches) == 101
-    rows = [row["id"] for batch in dict(service.batches).values() for row in batch]
-    assert rows == [str(n) for n in range(100_000)]
 
 
 def test_equal_arguments_have_one_digest_in_every_process_and_others_differ():
