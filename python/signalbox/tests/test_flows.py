@@ -257,3 +257,53 @@ def test_a_called_flow_has_its_retries():
         flaky(6)
     assert asyncio.run(later()) == 1
     assert len(tries) == 8
+
+
+def test_a_future_can_be_awaited():
+    @step
+    async def increment(n):
+        return n + 1
+
+    @flow(name="Sum")
+    async def main():
+        first = await increment.submit(1)
+        await first.wait()
+        others = await increment.map([first, 5])
+        return [await each.result() for each in (first, *others)]
+
+    assert asyncio.run(main()) == [2, 3, 6]
+    assert (increment.name, main.name) == ("increment", "Sum")
+
+
+OMITTED = """
+from signalbox import job, task
+
+@task
+def all_shops(): return ["north"]
+@task
+def export(shops): print("shops", shops)
+@task
+def select(filters): print("filters", "all" if filters is None else filters)
+@task
+def count(items): print("items", len(items))
+
+@job(version=2)
+def main(shops: list[str] | None = None, where: dict | None = None, extra: list[str] | None = None):
+    if shops is None:
+        shops = all_shops()
+    export(shops)
+    select(where)
+    count(extra)
+"""
+
+
+def test_an_omitted_collection_is_none_if_the_job_asks_for_that_and_otherwise_empty(tmp_path, server):
+    project = Project(tmp_path, server)
+    project.write("jobs.py", OMITTED)
+
+    for given, expected in [
+        ([], ["shops ['north']", "filters all", "items 0"]),
+        (["--param=shops=[]", "--param=where={}"], ["shops []", "filters {}"]),
+    ]:
+        ended = project.cli("run", "jobs.py", *given)
+        assert all(each in ended.stdout for each in expected), ended.stdout + ended.stderr

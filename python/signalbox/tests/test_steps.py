@@ -9,7 +9,7 @@ import pytest
 from step_projects import STEPS, Project
 
 from signalbox import JobError, checkpoint, flow, job, step
-from signalbox_testing import Server, wait_until
+from signalbox_testing import LAUNCHER, Server, wait_until
 
 
 @pytest.fixture

@@ -21,6 +21,9 @@ if TYPE_CHECKING:
 HOME = os.getcwd()
 """The task's directory, whose path differs between attempts."""
 
+temporary: dict[str, set[str]] = {}
+"""For each directory, the names that `tempfile` has drawn in it. They differ between attempts."""
+
 _SCALARS = (type(None), bool, int, float, complex)
 _CLIENTS = ("botocore", "httpx", "psycopg", "psycopg2", "pymysql", "sqlalchemy", "sqlite3")
 _FUNCTIONS = (types.FunctionType, types.BuiltinFunctionType)
@@ -38,6 +41,24 @@ def of_file(path: str) -> str:
     return str(digest.hexdigest())
 
 
+def temporary_root(value: object) -> str:
+    """The temporary file or directory that a path is in; empty for any other value."""
+    path = os.fspath(value) if isinstance(value, os.PathLike) else value
+    for parent, names in list(temporary.items()):
+        if isinstance(path, str) and path.startswith(parent + os.sep):
+            name = path[len(parent) + 1 :].partition(os.sep)[0]
+            if name in names:
+                return os.path.join(parent, name)
+    return ""
+
+
+def _of_temporary(path: str, root: str) -> str:
+    """A temporary path counts as its content. One that is not a file may stand for any in `root`."""
+    below = (os.path.join(at, name) for at, _, names in os.walk(root) for name in names)
+    files = [path] if os.path.isfile(path) else sorted(filter(os.path.isfile, below))
+    return "~~" + repr((path[len(root) :], [(x[len(root) :], of_file(x)) for x in files]))
+
+
 def of(value: object) -> str | None:
     """None if the value cannot be compared, such as a connection or an iterator."""
     try:
@@ -51,6 +72,8 @@ def _describe(value: Any, path: list[int]) -> str:
     if kind in _SCALARS:
         return repr(value)
     if kind is str:
+        if temporary and (root := temporary_root(value)):
+            return _of_temporary(value, root)
         is_inside = value.startswith(HOME) and value[len(HOME) : len(HOME) + 1] in ("", os.sep)
         return "~" + repr(value[len(HOME) :]) if is_inside else repr(value)
     if kind in (bytes, bytearray, memoryview):
@@ -137,10 +160,13 @@ def _function(value: Any) -> list[object]:
     if "<" not in value.__qualname__:
         return name
     # Lambdas and inner functions share their names.
-    code = value.__code__
     cells = [each.cell_contents for each in value.__closure__ or ()]
+    return [*name, *code_of(value.__code__), cells, value.__defaults__]
+
+
+def code_of(code: types.CodeType) -> list[object]:
     constants = [x.co_code if isinstance(x, types.CodeType) else x for x in code.co_consts]
-    return [*name, code.co_code, code.co_names, constants, cells, value.__defaults__]
+    return [code.co_code, code.co_names, constants]
 
 
 def _table(value: Any) -> list[object]:

@@ -7,7 +7,7 @@ import os
 import sys
 import time
 import types
-from contextvars import ContextVar
+from contextvars import ContextVar, copy_context
 
 from signalbox import _digest
 from signalbox._runtime import _variables
@@ -27,6 +27,8 @@ _CALLS_TO_TRUST = 3
 _written: ContextVar[tuple[set[str], ...]] = ContextVar("written", default=())
 _replaced: set[str] = set()
 """The files that this process has truncated or replaced."""
+_produced: dict[str, str] = {}
+"""The hashes of the files that finished or reused steps have replaced, as they left them."""
 _unchanged: dict[tuple[object, str], int] = {}
 
 
@@ -39,11 +41,16 @@ def _observe(event: str, arguments: tuple[Any, ...]) -> None:
         path, replaces = arguments[0], arguments[2] & os.O_TRUNC
     elif event == "os.rename":
         path, replaces = arguments[1], True
+    elif event in ("tempfile.mkdtemp", "tempfile.mkstemp"):
+        path = os.path.abspath(os.fsdecode(arguments[0]))
+        _digest.temporary.setdefault(os.path.dirname(path), set()).add(os.path.basename(path))
+        path, replaces = arguments[0], False
     else:
         return
     path = os.path.abspath(os.fsdecode(path))
     if replaces:
         _replaced.add(path)
+        _produced.pop(path, None)
     for each in _written.get():
         each.add(path)
 
@@ -64,6 +71,14 @@ def _is_in_transaction(value: Any) -> bool:
             return value.info.transaction_status in (2, 3)
         return library == "pymysql" and bool(value.server_status & 1)
     except Exception:  # noqa: BLE001 - it is closed, or is not a connection
+        return False
+
+
+def _is_being_read(value: Any) -> bool:
+    """Whether it is a database cursor with the result of a query."""
+    try:
+        return hasattr(type(value), "fetchmany") and value.description is not None
+    except Exception:  # noqa: BLE001 - it is closed, or is not a cursor
         return False
 
 
@@ -94,6 +109,16 @@ def inputs(function: Any, ignored: Collection[str]) -> dict[str, str]:
     return {name: digest[:12] for name, digest in found.items() if digest}
 
 
+def context(function: Any, ignored: Collection[str]) -> object:
+    """What a call may depend on besides its arguments. It is only compared within a process."""
+    names = [each for each in _named(function)[0] if each not in ignored]
+    values = list(map(getattr(function, "__globals__", {}).get, names))
+    owners = [x for x in values if isinstance(x, (type, types.ModuleType)) and _variables.is_own(x)]
+    values += (vars(owner).get(name) for owner in owners for name in names)
+    values += (x for x in copy_context().values() if isinstance(x, (str, int)) and x)
+    return dict(os.environ), os.getcwd(), _variables.state(values, _variables.ITEMS_MAX)
+
+
 class Effects:
     """Watches one call, from its creation until `stop`."""
 
@@ -121,6 +146,10 @@ class Effects:
         started = time.monotonic()
         if isinstance(value, (type, types.ModuleType)) and _variables.is_own(value):
             found = [_content(vars(value).get(each)) for each in self._names]
+        elif isinstance(value, types.ModuleType) and value.__name__ == "duckdb":
+            # It is an attribute before DuckDB 1.2.
+            default = value.default_connection
+            found = [_content(default() if callable(default) else default)]
         else:
             found = [_content(value)]
         if time.monotonic() - started > _SLOW_S:
@@ -129,8 +158,13 @@ class Effects:
 
     def problem(self, arguments: Iterable[object]) -> str:
         """Says what the call has left in the process."""
-        if any(map(_is_in_transaction, (*arguments, *map(self._globals.get, self._names)))):
+        used = [*arguments, *map(self._globals.get, self._names)]
+        if any(map(_is_in_transaction, used)):
             return "it leaves a transaction open"
+        names = {*self._names, *_named(self._function)[2]}
+        reads = any(x.startswith(("fetch", "islice", "next")) for x in names)
+        if reads and "execute" not in names and any(map(_is_being_read, used)):
+            return "it reads from a cursor"
         # Some libraries set variables as they are imported, and do so again in the next attempt.
         if os.environ._data != self._environment and not _has_imported(self._modules):  # type: ignore[attr-defined]
             return "it changes os.environ"
@@ -175,9 +209,27 @@ class Effects:
                 found[path] = _size(path)
         for path in found.keys() & _logs(found) - paths:
             del found[path]
+        for path in [x for x in found if _digest.temporary_root(x)]:
+            # Only its result can name a temporary file that the call itself has created.
+            if _digest.temporary_root(path) in self._paths:
+                del found[path]
+            else:
+                found[path] = "temporary"
+        found.update((str(x), "temporary") for x in named if _digest.temporary_root(x))
         # Directories come last, because one says least about its content.
         first = sorted(found, key=lambda path: (found[path] == "directory", path))[:_FILES_MAX]
         return {path: found[path] for path in first}
+
+    def produced(self, files: dict[str, int | str]) -> dict[str, str]:
+        """The hashes of those among the `files` outside the task's directory that it has replaced."""
+        paths = (x for x in self._paths & _replaced if isinstance(files.get(x), int))
+        found = {x: _digest.of_file(x) for x in paths if x not in _produced and os.path.isfile(x)}
+        _produced.update(found)
+        return found
+
+
+def reused(produced: dict[str, str]) -> None:
+    _produced.update(produced)
 
 
 def _logs(paths: Collection[str]) -> set[str]:
@@ -229,5 +281,8 @@ def contents(values: Iterable[object]) -> list[str]:
         if isinstance(each, os.PathLike) or (isinstance(each, str) and "." in each[:1000]):
             path = os.path.abspath(each) if len(str(each)) < 1000 else ""
             is_own = path.startswith(_digest.HOME + os.sep) or path in _replaced
-            found += [_digest.of_file(path)] if is_own and os.path.isfile(path) else []
+            if path in _produced:
+                found.append(_produced[path])
+            elif is_own and os.path.isfile(path):
+                found.append(_digest.of_file(path))
     return found

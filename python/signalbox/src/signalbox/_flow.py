@@ -128,6 +128,7 @@ class Flow(Task):
         super().__init__(function, {})
         self.given = keys
         self.fn = function
+        self.name = str(keys.get("name", getattr(function, "__name__", "")))
 
     def as_job(self) -> Job:
         own = self._task()

@@ -75,6 +75,7 @@ class Job(Generic[_P, _R_co]):
 
 class Flow(Task[_P, _R]):
     fn: Callable[_P, _R]
+    name: str
     def with_options(self, **keys: Any) -> Flow[_P, _R]: ...
     def as_job(self) -> Job[_P, _R]: ...
     def test(self, params: Mapping[str, object] | None = None) -> Outcome:

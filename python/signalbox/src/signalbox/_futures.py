@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import atexit
+import contextlib
 import contextvars
 import functools
 import inspect
@@ -10,11 +11,11 @@ import os
 import re
 import sys
 import traceback
-from collections.abc import Awaitable, Callable, Iterable, Iterator, Mapping
+from collections.abc import Awaitable, Callable, Generator, Iterable, Iterator, Mapping
 from concurrent import futures
 from typing import Any, Generic, TypeVar
 
-from signalbox import _step
+from signalbox import _step, _step_call
 
 _R = TypeVar("_R")
 
@@ -95,7 +96,13 @@ class Future(Generic[_R]):
     @property
     def state(self) -> State[_R]:
         """Waits for the call."""
-        return State.of(self.result)
+        return State.of(lambda: Future.result(self))
+
+    def __await__(self) -> Generator[Any, None, Any]:
+        """`await STEP.submit(…)` gives a future whose `wait` and `result` are awaited too."""
+        self._among.pop(self, None)
+        yield from ()
+        return _Awaited(self._inner)
 
     def wait(self, timeout: float | None = None) -> None:
         futures.wait([self._inner], timeout)
@@ -109,15 +116,33 @@ class Future(Generic[_R]):
         return self._inner.result()
 
 
+class _Awaited(Future[Any]):
+    def wait(self, timeout: float | None = None) -> Any:
+        import asyncio
+
+        return asyncio.to_thread(super().wait, timeout)
+
+    def result(self, timeout: float | None = None, raise_on_failure: bool = True) -> Any:
+        import asyncio
+
+        return asyncio.to_thread(super().result, timeout, raise_on_failure)
+
+
 class Futures(list[Future[_R]]):
     """The calls of `STEP.map`."""
 
+    def __await__(self) -> Generator[Any, None, Any]:
+        awaited: Futures[Any] = Futures()
+        for each in self:
+            awaited.append((yield from each.__await__()))
+        return awaited
+
     def wait(self) -> None:
         for each in self:
-            each.wait()
+            Future.wait(each)
 
     def result(self, raise_on_failure: bool = True) -> list[_R]:
-        return [each.result(None, raise_on_failure) for each in self]
+        return [Future.result(each, None, raise_on_failure) for each in self]
 
 
 class unmapped:
@@ -130,7 +155,7 @@ class unmapped:
 def resolved(value: Any, strict: bool = True) -> Any:
     """Replaces futures by their results. A collection without any is returned itself."""
     if isinstance(value, Future):
-        return value.result(raise_on_failure=strict)
+        return Future.result(value, raise_on_failure=strict)
     if isinstance(value, allow_failure):
         return resolved(value.value, False)
     if type(value) in (list, tuple, Futures):
@@ -194,13 +219,16 @@ def map_over(step: Callable[..., Any], args: Any, kwargs: dict[str, Any]) -> Any
     return calls
 
 
-def finish(result: object) -> Any:
+def finish(result: Any) -> Any:
     """Waits for all calls, and raises the first exception that nothing has read."""
     result = result.result() if isinstance(result, State) else resolved(result)
+    for item in result if type(result) in (list, tuple, set) else ():
+        if isinstance(item, State):
+            item.result()
     unread = _unread.get(_unread_of_process)
     while unread:
         for each in list(unread):
-            each.result()
+            Future.result(each)
     return result
 
 
@@ -215,21 +243,29 @@ def call_flow(function: Callable[..., Any], args: Any, kwargs: Any, retries: Any
         return State.of_later(whole()) if inspect.iscoroutinefunction(function) else State.of(whole)
     args, kwargs = _step.resolved(options, args, kwargs)
 
-    def call() -> Any:
-        token = _unread.set({})
+    done: list[str] = []
+
+    @contextlib.contextmanager
+    def one_try() -> Iterator[None]:
+        _step_call.warn_of_retry(options.name, done)
+        outer = _step_call.finished.get()
+        unread = _unread.set({})
+        finished = _step_call.finished.set(done if options.retries else outer)
         try:
-            return finish(function(*args, **kwargs))
+            yield
         finally:
-            _unread.reset(token)
+            _unread.reset(unread)
+            _step_call.finished.reset(finished)
+
+    def call() -> Any:
+        with one_try():
+            return finish(function(*args, **kwargs))
 
     async def awaited() -> Any:
         import asyncio
 
-        token = _unread.set({})
-        try:
+        with one_try():
             return await asyncio.to_thread(finish, await function(*args, **kwargs))
-        finally:
-            _unread.reset(token)
 
     if inspect.iscoroutinefunction(function):
         return _step.retried_later(options, awaited)

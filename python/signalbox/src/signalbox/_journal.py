@@ -13,6 +13,7 @@ from signalbox import checkpoint
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
+    from collections.abc import Callable
     from typing import Any
 
     Record = dict[str, Any]
@@ -40,13 +41,21 @@ class Journal:
         )
         self.reused = 0
         self.last_reused: Any = None
+        self.deleter = ""
+        """The last step of this attempt that has only deleted rows."""
         self._lock = _thread.allocate_lock()
         self._records: dict[str, Record] = {}
         self._loose: dict[str, Record] = {}
         self._loose_bytes = self._batch_bytes = self._batches = 0
         self._names: dict[str, int] = {}
         self._taken: set[str] = set()
+        self._given_back: dict[str, object] = {}
         self._load()
+        self.is_retry = bool(self._records)
+        self._versions: dict[str, set[str]] = {}
+        for record in self._records.values():
+            for path, digest in record.get("produced", {}).items():
+                self._versions.setdefault(path, set()).add(digest)
         self._clean_ups = [x["name"] for x in self._records.values() if x.get("may_undo")]
 
     def _load(self) -> None:
@@ -76,7 +85,7 @@ class Journal:
             number = self._names[base] = self._names.get(base, 0) + 1
         return base if number == 1 else f"{base}.{number}"
 
-    def take(self, call: str) -> tuple[str, Record | None]:
+    def take(self, call: str, context: Callable[[], object]) -> tuple[str, Record | None]:
         """Returns the key of a call's next occurrence, and its record from an earlier attempt."""
         with self._lock:
             number = self._names.get(call, 0)
@@ -84,19 +93,30 @@ class Journal:
                 key = f"{call}.{number}"
                 record = self._records.get(key)
                 # Another process of this attempt has used a key with a record of this attempt.
-                if key not in self._taken and not (record and record["attempt"] == self.attempt):
+                is_used = key in self._taken or (record and record["attempt"] == self.attempt)
+                if not is_used and (
+                    key not in self._given_back or self._given_back[key] == context()
+                ):
                     break
                 number += 1
             self._names[call] = number + 1
             self._taken.add(key)
             return key, record
 
-    def give_back(self, key: str) -> None:
-        """Lets the next equal call take a failed call's key, where a later attempt looks first."""
+    def give_back(self, key: str, context: object) -> None:
+        """Lets the next equal call take a failed call's key, where a later attempt looks first.
+
+        A call in another context, such as the next customer's environment, is not a new try.
+        """
         call, _, number = key.rpartition(".")
         with self._lock:
             self._taken.discard(key)
+            self._given_back[key] = context
             self._names[call] = min(self._names[call], int(number))
+
+    def has_versions(self, path: str) -> bool:
+        """Whether calls of earlier attempts have given this file different contents."""
+        return len(self._versions.get(path, ())) > 1
 
     def has_failed(self) -> bool:
         """Whether an earlier attempt has ended with an exception."""
@@ -158,7 +178,9 @@ class Journal:
             self._loose, self._loose_bytes, self._batch_bytes = {}, 0, 0
 
     def _add_loose(self, key: str, record: Record) -> None:
-        size = 200 + sum(len(str(record.get(each, ""))) for each in ("result", "outputs", "files"))
+        size = 200 + sum(
+            len(str(record.get(each, ""))) for each in ("result", "outputs", "files", "produced")
+        )
         self._loose[key] = record
         self._loose_bytes += size if size < _SMALL_BYTES_MAX else 200
         self._batch_bytes += size

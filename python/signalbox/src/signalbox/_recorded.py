@@ -57,6 +57,8 @@ def _parts(arguments: Mapping[str, object]) -> list[object]:
 
 
 def dump(result: object, arguments: Mapping[str, object]) -> bytes:
+    if any(type(each) is object for each in items(result)):
+        raise TypeError("a copy of a sentinel would be another object")
     given = set(map(id, items(list(arguments.values()))))
     if not any(id(each) in given and _is_mutable(each) for each in items(result)):
         return dumps(result, 5)

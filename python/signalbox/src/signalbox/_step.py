@@ -6,9 +6,9 @@ import functools
 import sys
 import time
 
-from signalbox import _step_log
+from signalbox import _digest, _step_log
 from signalbox._runtime import _variables
-from signalbox._step_call import begin
+from signalbox._step_call import begin, unawaited
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -21,6 +21,8 @@ if TYPE_CHECKING:
     _R = TypeVar("_R")
 
     class Step(Protocol[_P, _R]):
+        name: str
+
         def __call__(self, *args: _P.args, **kwargs: _P.kwargs) -> _R: ...
         def __get__(self, instance: object, owner: object = None) -> Callable[..., _R]: ...
         def with_options(self, **keys: Any) -> Step[_P, _R]: ...
@@ -58,8 +60,19 @@ class Options:
             raise TypeError("a step's retries is a count, and its retry_delay a number of seconds")
         self.function, self.secret, self.always = function, secret, always
         self.retries, self.undoes = retries, undoes
+        # A partial function and a bound method bring their first arguments along.
+        self.args: tuple[object, ...] = ()
+        self.kwargs: dict[str, object] = {}
+        while isinstance(function, functools.partial):
+            self.args, self.kwargs = function.args + self.args, function.keywords | self.kwargs
+            function = function.func
+        if hasattr(function, "__func__"):
+            self.args, function = (function.__self__, *self.args), function.__func__
+        elif not hasattr(function, "__qualname__"):
+            self.args, function = (function, *self.args), type(function).__call__
         self.identity = f"{function.__module__}:{function.__qualname__}:{name}"
-        shown = (name or function.__name__)[:100]
+        self.given_name = name or function.__name__
+        shown = self.given_name[:100]
         self.name = "".join(x if x.isascii() and (x.isalnum() or x == "-") else "_" for x in shown)
         self.ignore = {ignore} if isinstance(ignore, str) else set(ignore)
         inner = function
@@ -68,6 +81,8 @@ class Options:
         self.inner = inner
         self.code = getattr(inner, "__code__", None)
         self.names = self.code.co_varnames[: self.code.co_argcount] if self.code else ()
+        if self.code and self.code.co_name == "<lambda>":
+            self.identity += str(_digest.of(_digest.code_of(self.code)))
 
     def variables(self) -> dict[str, object]:
         """The variables that an inner function shares with its outer one."""
@@ -83,13 +98,13 @@ class Options:
 
     def arguments(self, args: Sequence[object], kwargs: Mapping[str, object]) -> dict[str, object]:
         """What the call depends on, by name. That includes the variables of an inner function."""
-        found = self.variables()
+        found, args = self.variables(), (*self.args, *args)
         defaults = getattr(self.inner, "__defaults__", None) or ()
         found.update(zip(reversed(self.names), reversed(defaults)))
         found.update(getattr(self.inner, "__kwdefaults__", None) or {})
         found.update(zip(self.names, args))
         found.update({f"*{at}": each for at, each in enumerate(args[len(self.names) :])})
-        found.update(kwargs)
+        found.update({**self.kwargs, **kwargs})
         return {name: each for name, each in found.items() if name not in self.ignore}
 
 
@@ -180,8 +195,27 @@ def _blocking(options: Options) -> Any:
     return call
 
 
+@functools.cache
+def _watch_for_unawaited() -> dict[str, str]:
+    """Python only warns of a coroutine that never runs. Returns the steps by that warning's text."""
+    import warnings
+
+    steps: dict[str, str] = {}
+    shown = warnings.showwarning
+
+    def show(message: Any, *args: Any, **kwargs: Any) -> None:
+        unawaited.extend(filter(None, [steps.get(str(message))]))
+        shown(message, *args, **kwargs)
+
+    warnings.showwarning = show
+    return steps
+
+
 def _asynchronous(options: Options) -> Any:
     import asyncio
+
+    name = getattr(options.function, "__qualname__", "")
+    _watch_for_unawaited()[f"coroutine '{name}' was never awaited"] = options.name
 
     def run(args: Any, kwargs: Any) -> Any:
         return retried_later(options, lambda: options.function(*args, **kwargs))
@@ -264,4 +298,5 @@ def step(function: Any = None, /, **keys: Any) -> Any:
     call = functools.wraps(function)(_asynchronous(options) if is_async else _blocking(options))
     vars(call).update(submit=_parallel("submit", call), map=_parallel("map_over", call))
     vars(call).update(fn=function, with_options=lambda **more: step(function, **keys | more))
-    return _Method(call) if options.names[:1] == ("self",) else call
+    vars(call).update(name=options.given_name)
+    return _Method(call) if options.names[:1] == ("self",) and not options.args else call

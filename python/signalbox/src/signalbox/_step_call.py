@@ -26,6 +26,9 @@ _PART_CHARS_MIN = 8
 _SECRET_BYTES_MAX = 9_500
 
 _current: ContextVar[Call | None] = ContextVar("step", default=None)
+finished: ContextVar[list[str] | None] = ContextVar("finished", default=None)
+"""Gets the names of the calls that run to their end."""
+unawaited: list[str] = []
 _lock = _thread.allocate_lock()
 _journals: dict[int, Journal] = {}
 _secrets: set[str] = set()
@@ -34,6 +37,8 @@ _ran: set[str] = set()
 # For each recent call in an exception's handler: the exception, the key, the name, and whether it may undo.
 _handlers: deque[tuple[BaseException, str, str, bool]] = deque(maxlen=20)
 _DELETIONS = ("create or replace table ", "delete from ", "drop table ", "truncate ")
+# Each attempt's connection starts with such a table empty.
+_TEMPORARY = ("create temp table ", "create temporary table ", "create table #")
 # The texts with such a statement that steps have got as arguments.
 _deletions_in_steps: set[str] = set()
 
@@ -52,17 +57,22 @@ class Call:
         scope = self.parent.key if self.parent else ""
         files = _effects.contents(_recorded.items(list(self.arguments.values()))[:100])
         call = _digest.of_text(repr((scope, options.identity, sorted(self.digests.items()), files)))
-        self.given = _recorded.items([*args, *kwargs.values(), *options.variables().values()])
+        self.given = _recorded.items(
+            [*options.args, *args, *kwargs.values(), *options.variables().values()]
+        )
         self.handled = None if self.parent else sys.exc_info()[1]
         """The exception in whose `except` or `finally` block the call is made."""
         _deletions_in_steps.update(str(each) for each in self.given if _is_deletion(each))
         self.globals = _effects.inputs(options.inner, options.ignore)
-        self.inner_problem = ""
-        self.key, self.record = self.journal.take(call)
+        self.inner_problem, self.writes_temporary = "", False
+        self.key, self.record = self.journal.take(call, self._context)
         self.name = self.record["name"] if self.record else self.journal.new_name(options.name)
         self.started = time.time()
         self.outputs: list[bytes] = []
         self.held: list[tuple[Any, str]] = []
+
+    def _context(self) -> object:
+        return _effects.context(self.options.inner, self.options.ignore)
 
     def reuse(self) -> list[Any]:
         """A list with the recorded result, or an empty one if the function must run."""
@@ -79,8 +89,10 @@ class Call:
             except Exception as error:  # noqa: BLE001 - the code may have changed
                 problem = f"its result cannot be read: {error}"
             else:
-                lost = _effects.lost(record.get("files", {}))
+                produced = record.get("produced", {})
+                lost = _effects.lost(record.get("files", {})) or self._overwritten(produced)
                 if not lost:
+                    _effects.reused(produced)
                     _secrets.update(record.get("masks", ()))
                     if record.get("outputs"):
                         _write_outputs(record["outputs"].encode())
@@ -97,7 +109,24 @@ class Call:
         )
         return []
 
+    def _overwritten(self, produced: dict[str, str]) -> str:
+        """Names a file of this call that has the content of another call."""
+        shared = filter(self.journal.has_versions, produced)
+        return next((x for x in shared if _digest.of_file(x) != produced[x]), "")
+
+    def _only_deletes(self) -> bool:
+        texts = _variables.texts(_variables.reach(self.options.inner))
+        texts.update(each for each in self.given if isinstance(each, str))
+        return any(map(_is_deletion, texts)) and "insert" not in str(texts).lower()
+
     def _warn_of_reuse(self, then: dict[str, str]) -> None:
+        if name := self.journal.deleter:
+            self.journal.deleter = ""
+            _warn(
+                "step.after-clean-up",
+                f"the step {name}, which deletes rows, has run again, but {self.options.name} is"
+                " reused; make them one step, or set undoes=False if it leaves that work alone",
+            )
         for name in (each for each in then if then[each] != self.globals.get(each, then[each])):
             _warn(
                 "step.other-globals",
@@ -115,9 +144,7 @@ class Call:
     def _warn_of_reset(self) -> None:
         """The call before this one may have emptied a table that this one has then half filled."""
         last, self.journal.last_reused = self.journal.last_reused, None
-        texts = _variables.texts(_variables.reach(last.options.inner)) if last else set()
-        texts.update(each for each in (last.given if last else ()) if isinstance(each, str))
-        if last and any(map(_is_deletion, texts)) and "insert" not in str(texts).lower():
+        if last and last._only_deletes():
             _warn(
                 "step.repeated",
                 f"the step {self.options.name} may have done a part of its work in an earlier"
@@ -145,11 +172,15 @@ class Call:
         for token in self.tokens:
             token.var.reset(token)
         if error is not None:
-            self.journal.give_back(self.key)
+            self.journal.give_back(self.key, self._context())
             self._report("FAILED", f"{type(error).__name__}: {error}")
 
     def finish(self, result: object) -> None:
         """Records the call, and returns when that is durable."""
+        if (names := finished.get()) is not None and not self.options.always:
+            names.append(self.options.name)
+        if self.journal.is_retry and self.options.undoes is not False and self._only_deletes():
+            self.journal.deleter = self.options.name
         masks = _masks(result) if self.options.secret else []
         _secrets.update(masks)
         change = "it always runs" if self.options.always else self._change()
@@ -190,13 +221,17 @@ class Call:
     def _change(self) -> str:
         """What the call has changed in the process. Its callers have to run again too."""
         for name, before in self.digests.items():
-            if before is not None and _digest.of(self.arguments[name]) != before:
-                return f'it changes {name} in place; change a copy, or list it in "ignore"'
+            if before is not None and _digest.of(value := self.arguments[name]) != before:
+                if not any(map(_digest.temporary_root, _recorded.items(value))):
+                    return f'it changes {name} in place; change a copy, or list it in "ignore"'
+                self.writes_temporary = True
         return self.effects.problem(self.given) or self.inner_problem
 
     def _record(self, result: object) -> dict[str, Any]:
         for name in (name for name, digest in self.digests.items() if digest is None):
             return {"problem": f'its argument {name} cannot be compared; list it in "ignore"'}
+        if self.writes_temporary:
+            return {"problem": "it writes to a temporary directory"}
         try:
             data = _recorded.dump(result, self.arguments)
         except Exception as error:  # noqa: BLE001 - each library has its own error for that
@@ -204,6 +239,8 @@ class Call:
         record: dict[str, Any] = {"result": binascii.b2a_base64(data, newline=False).decode()}
         if files := self.effects.files(_recorded.items(result)[:100]):
             record["files"] = files
+        if produced := self.effects.produced(files):
+            record["produced"] = produced
         if self.globals:
             record["globals"] = self.globals
         if result is False:
@@ -253,18 +290,23 @@ def failed(error: BaseException) -> None:
 
 
 def _is_deletion(value: object) -> bool:
-    return type(value) is str and (" ".join(value[:200].lower().split()) + " ").startswith(
-        _DELETIONS
-    )
+    return type(value) is str and _starts(value, _DELETIONS)
+
+
+def _starts(text: str, statements: tuple[str, ...]) -> bool:
+    return (" ".join(text[:200].lower().split()) + " ").startswith(statements)
 
 
 def ended(function: object) -> None:
     """Warns if the task's function has done less, or undone more, than its reused calls assume."""
+    for name in unawaited:
+        raise RuntimeError(f"the step {name} was called, but never awaited, so it has not run")
     journal = _journals.get(os.getpid())
     if journal and journal.reused:
         # Drivers do not report their statements, so the function's text has to do.
         plain = _variables.reach(function, lambda each: "submit" in getattr(each, "__dict__", ()))
-        for text in sorted(filter(_is_deletion, _variables.texts(plain))):
+        texts = _variables.texts(plain)
+        for text in sorted(x for x in texts if _is_deletion(x) or _starts(x, _TEMPORARY)):
             if not any(text in each for each in _deletions_in_steps):
                 _warn(
                     "step.after-clean-up",
@@ -278,6 +320,15 @@ def ended(function: object) -> None:
             "step.other-calls",
             f"an earlier attempt finished {len(names)} calls that this one has not made with the"
             f" same arguments, so their work may be repeated: {', '.join(names[:10])}",
+        )
+
+
+def warn_of_retry(flow: str, names: list[str]) -> None:
+    if names:
+        _warn(
+            "step.repeated",
+            f"the flow {flow} is retried inside its task, so its finished steps run again:"
+            f" {', '.join(list(dict.fromkeys(names))[:10])}",
         )
 
 

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import fnmatch
 import json
 import os
 import re
@@ -14,6 +13,7 @@ from typing import Any
 
 from signalbox._runtime import _outputs
 from signalbox._runtime._exchange import RESULTS
+from signalbox._runtime._sharing import matches
 
 # Larger assets are linked instead of copied.
 _COPY_BYTES_MAX = 1 << 20
@@ -33,15 +33,6 @@ def _below(root: Path) -> list[str]:
     return found
 
 
-def _matches(name: str, patterns: Iterable[str]) -> bool:
-    parents = [name, *map(str, Path(name).parents)]
-    return any(
-        fnmatch.fnmatchcase(each, os.path.normpath(pattern).replace("**/", "*"))
-        for pattern in patterns
-        for each in parents
-    )
-
-
 def assets(root: Path, paths: Iterable[str], excluded: Iterable[str]) -> Files:
     """Returns the job's assets. Files that git ignores are left out unless `paths` names them."""
     command = [
@@ -59,7 +50,7 @@ def assets(root: Path, paths: Iterable[str], excluded: Iterable[str]) -> Files:
     except OSError:
         ignored = []
     paths = list(paths)
-    left_out = [*excluded, *(each for each in ignored if not _matches(each, set(paths) - {"."}))]
+    left_out = [*excluded, *(each for each in ignored if not matches(each, set(paths) - {"."}))]
     names = (
         _below(root)
         if "." in paths or any("*" in each for each in paths)
@@ -70,9 +61,7 @@ def assets(root: Path, paths: Iterable[str], excluded: Iterable[str]) -> Files:
         ]
     )
     return {
-        name: root / name
-        for name in names
-        if _matches(name, paths) and not _matches(name, left_out)
+        name: root / name for name in names if matches(name, paths) and not matches(name, left_out)
     }
 
 
@@ -96,13 +85,13 @@ def collected(
     names = _below(directory)
     for pattern in declared:
         if (
-            not any(_matches(name, [pattern]) for name in names)
+            not any(matches(name, [pattern]) for name in names)
             and not (directory / pattern).exists()
         ):
             raise FileNotFoundError(
                 f"the task declares the artifact {pattern}, but has no such file"
             )
-    passed: Files = {name: directory / name for name in names if _matches(name, declared)}
+    passed: Files = {name: directory / name for name in names if matches(name, declared)}
     for name, source in received.items():
         file = directory / name
         if source and source.is_file() and not name.startswith(RESULTS):
@@ -116,5 +105,5 @@ def collected(
     patterns = outputs.get(_outputs.ARTIFACTS, ())
     # If the task added files below a path in its arguments, all later tasks get those files.
     has_added = received and any(not each.startswith(RESULTS) for each in patterns)
-    passed.update({x: directory / x for x in names if has_added and _matches(x, patterns)})
-    return passed, {x: directory / x for x in names if x in named or _matches(x, patterns)}
+    passed.update({x: directory / x for x in names if has_added and matches(x, patterns)})
+    return passed, {x: directory / x for x in names if x in named or matches(x, patterns)}

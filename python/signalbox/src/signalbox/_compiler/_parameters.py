@@ -13,7 +13,7 @@ from decimal import Decimal
 from pathlib import Path
 from typing import Any
 
-from signalbox._flow import JobError
+from signalbox._flow import Job, JobError, Task
 from signalbox._runtime import _exchange
 
 from . import _sources
@@ -60,16 +60,45 @@ def of(tracer: Any, function: Any, is_flow: bool) -> tuple[dict[str, Any], ...]:
             own = declared[name] = declaration(hint, default)
             # Otherwise an omitted list or object is empty, as compiled jobs expect.
             if (
-                is_flow
-                and default is None
+                default is None
                 and isinstance(own, dict)
                 and own.get("type") in ("list", "object")
+                and (is_flow or _is_compared_with_none(function, name, set()))
             ):
                 declared[name] = {**own, "nullable": True, "default": "null"}
                 del declared[name]["required"]
         if default is None:
             tracer.optional.add(f"${{params.{name}}}")
     return declared, references, settings
+
+
+def _is_compared_with_none(function: Any, name: str, seen: set[object]) -> bool:
+    """Whether the function, or one to which it passes this argument, tests it for None."""
+    function = _exchange.undecorated(function)
+    if not inspect.isfunction(function) or (function, name) in seen:
+        return False
+    seen.add((function, name))
+    tree = _sources.definition(function)
+    for node in ast.walk(tree) if tree else ():
+        if isinstance(node, ast.Compare) and re.fullmatch(
+            rf"{name} (is|is not|==|!=) None", ast.unparse(node)
+        ):
+            return True
+        if isinstance(node, ast.Call):
+            first, *rest = ast.unparse(node.func).removesuffix(".map").split(".")
+            called = function.__globals__.get(first)
+            for part in rest:
+                called = getattr(called, part, None) if inspect.ismodule(called) else None
+            if not isinstance(called, (Task, Job)) and not inspect.isfunction(called):
+                continue
+            passed: list[tuple[str | None, ast.expr]] = [
+                *zip(inspect.signature(called).parameters, node.args),
+                *((each.arg, each.value) for each in node.keywords),
+            ]
+            inner = (key for key, value in passed if key and ast.unparse(value) == name)
+            if any(_is_compared_with_none(called, key, seen) for key in inner):
+                return True
+    return False
 
 
 def _computed_defaults(function: Any) -> set[str]:

@@ -78,7 +78,7 @@ class Watch:
                     x for each in theirs for x in ([each] if isinstance(each, str) else each)
                 ]
                 is_passed = name in outputs or (name in params and path in self._files)
-                if not is_passed and not _matches(name, [*kept, *patterns]):
+                if not is_passed and not matches(name, [*kept, *patterns]):
                     left.append(name)
         shared = _variables.reach(self._function) if left else []
         for other in self._others if left else ():
@@ -98,7 +98,7 @@ class Watch:
             appends = "open" in names and texts & {"a", "a+", "ab"}
             is_tolerant = appends or names & (_LISTINGS | _TESTS)
             missed = left if is_tolerant else [x for x in left if f"{home}/{x}" in self._files]
-            for name in (each for each in missed if _matches(each, patterns)):
+            for name in (each for each in missed if matches(each, patterns)):
                 warn(
                     "python.shared-file",
                     f"the task has written {name}, but {undecorated(other).__name__} has another"
@@ -107,7 +107,7 @@ class Watch:
                 return
 
 
-def _matches(name: str, patterns: Iterable[str]) -> bool:
+def matches(name: str, patterns: Iterable[str]) -> bool:
     """Whether a pattern matches the relative path or one of its directories."""
     from fnmatch import fnmatchcase
 

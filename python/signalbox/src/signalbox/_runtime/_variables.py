@@ -24,6 +24,10 @@ _ENTRIES_MAX = 2000
 _SKIPPED = ("__pycache__", "node_modules", "venv")
 _SCALARS = (type(None), bool, int, float, complex, str, bytes)
 _SEQUENCES = ("list", "tuple", "set", "frozenset", "deque")
+_TABLES_IN_MEMORY = """
+select format('"{}"."{}"."{}"', database_name, schema_name, replace(table_name, '"', '""'))
+from duckdb_tables() join duckdb_databases() using (database_name) where path is null order by 1
+"""
 _MUTATORS = {
     *("add", "append", "appendleft", "clear", "discard", "extend", "insert", "load_dotenv", "pop"),
     *("popitem", "popleft", "remove", "setattr", "setdefault", "update"),
@@ -104,6 +108,12 @@ def _of_library(value: Any, library: str) -> Iterable[object]:
             is_in_memory = not value.execute("pragma database_list").fetchone()[2]
             schema = value.execute("pragma schema_version").fetchone()[0]
             return (value.total_changes, schema) if is_in_memory else ()
+        if library in ("duckdb", "_duckdb") and name == "DuckDBPyConnection":
+            # A cursor is another connection, so it leaves this one's pending result alone.
+            with value.cursor() as own:
+                tables = own.execute(_TABLES_IN_MEMORY).fetchall()
+                query = "select sum(hash(each)) from {} each"
+                return [(x, own.execute(query.format(x)).fetchone()) for (x,) in tables]
         if library == "_io" and not str(getattr(value, "name", "")).endswith((".log", ">")):
             return (value.tell(),)
         if library == "queue":
