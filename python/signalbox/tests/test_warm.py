@@ -355,6 +355,12 @@ def test_changed_code_and_modules_that_shadow_a_library_are_used(project):
     assert project.run(body)["version"] == "own"
 
 
+def test_a_project_with_a_module_named_like_a_preloaded_one_starts_cold(project):
+    project.write("resource.py", "")
+    result = project.run()
+    assert (result["state"], result["interpreter"]) == ("SUCCEEDED", 0)
+
+
 def test_an_editable_project_is_found_in_the_attempts_directory(project):
     home = '__import__("os").environ.get("SIGNALBOX_PROJECT", "/nonexistent")'
     (project.packages / "_finder.py").write_text(f"PATH = {home} + '/a'")

@@ -97,7 +97,9 @@ class Launcher:
             rights = (_socket.SOL_SOCKET, _socket.SCM_RIGHTS, streams)
             connection.sendmsg([_encoded(len(request))], [rights])
             connection.sendall(request)
-            _receive(connection, 1)
+            # Any other byte is a part of the wait status of a fork that has declined.
+            if _receive(connection, 1) != b"!":
+                raise ConnectionError("the task cannot start warm")
         except _socket.timeout:
             self._kill()
             raise
