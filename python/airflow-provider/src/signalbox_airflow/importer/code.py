@@ -99,6 +99,11 @@ class Code:
         names_task = rf"""(?=[^()]*["']{re.escape(task_id)}["'])"""
         return self.mentions(rf"xcom_pull\({names_task}[^()]*include_prior_dates\s*=\s*True")
 
+    def reads_other_indexes_of(self, task_id: str) -> bool:
+        """Whether an xcom_pull of the task has no map index, or a constant one."""
+        names_task = rf"""(?=[^()]*["']{re.escape(task_id)}["'][^()]*\))"""
+        return self.mentions(rf"xcom_pull\({names_task}(?![^()]*(map_indexes\s*=\s*[^\d\s]|\*\*))")
+
     def unsupported(self) -> list[str]:
         return [what for pattern, what in _NEEDS_DATABASE.items() if self.mentions(pattern)]
 

@@ -32,6 +32,12 @@ def _problems(task: Any, code: Code) -> dict[str, Any]:
             f"it fails if it reads the XCom of {each}, which is not upstream of it": True
             for each in sorted(code.names(PULLED) & set(task.dag.task_ids) - related)
         },
+        **{
+            f"it fails if it reads the XCom of other map indexes of {each.task_id};"
+            " pass map_indexes=ti.map_index": code.reads_other_indexes_of(each.task_id)
+            for each in (group.iter_tasks() if group else ())
+            if each is not task
+        },
         **dict.fromkeys(arguments.untranslated_of_task(task), True),
         **{f"not available: {what}": True for what in code.unsupported()},
         "not available: asset events other than those that start the run": (

@@ -254,6 +254,9 @@ class Airflow2:
             raise Unsupported("The XCom values and tasks of other runs are not available.")
         for task_id in _listed(query.get("task_ids")):
             self._xcoms.check_readable(task_id)
+            self._xcoms.check_indexes(task_id, query.get("map_indexes"))
+        if query.get("task_ids") is None:
+            self._xcoms.check_indexes(None, query.get("map_indexes"))
 
     def _note_events(self, accessors: Any) -> None:
         interval = [each and each.isoformat() for each in self._run.interval]

@@ -157,6 +157,8 @@ class Supervisor:
             if isinstance(msg, comms.SetXCom):
                 self.xcoms.own[msg.key] = msg.value
             return None
+        index = -1 if getattr(msg, "map_index", None) is None else msg.map_index
+        self.xcoms.check_indexes(msg.task_id, index if isinstance(msg, comms.GetXCom) else None)
         by_index = self.xcoms.values(msg.task_id, msg.key)
         values = list(by_index.values())
         if is_own:
@@ -168,7 +170,6 @@ class Supervisor:
             by_index = {self.instance.map_index: values[-1]} if values else {}
         match msg:
             case comms.GetXCom():
-                index = -1 if msg.map_index is None else msg.map_index
                 return comms.XComResult(key=msg.key, value=by_index.get(index))
             case comms.GetXComCount():
                 return comms.XComCountResponse(len=len(values))

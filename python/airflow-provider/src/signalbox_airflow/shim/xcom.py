@@ -76,6 +76,30 @@ class XComStore:
             text = f"{task_id} has failed, and any XCom values that it pushed are missing."
             warn("airflow.missing-xcom", text)
 
+    def check_indexes(self, task_id: str | None, wanted: int | Iterable[int] | None) -> None:
+        """Rejects reading the XCom of parallel map indexes. None means every task, or index."""
+        task, source = self.task, self.task.dag.task_dict.get(task_id)
+        group = task.get_closest_mapped_task_group()
+        is_parallel = task_id in (None, task.task_id) or (
+            group and source and source.get_closest_mapped_task_group() is group
+        )
+        if self.map_index < 0 or not is_parallel:
+            return
+        others = {*range(self.count(task))} - {self.map_index, *self.instances(task.task_id)}
+        if wanted is not None:
+            others &= {wanted} if isinstance(wanted, int) else set(wanted)
+        if others:
+            text = (
+                f"{task.task_id} cannot read the XCom of other map indexes of"
+                f" {task_id or task.task_id}. Pass map_indexes=ti.map_index, or read it in a task"
+                " after all indexes."
+            )
+            # The warning remains if the task catches the error.
+            warn("airflow.missing-xcom", text)
+            # Operators and callbacks read back their own values without naming an index.
+            if wanted is not None or task_id not in (None, task.task_id):
+                raise Unsupported(text)
+
     def values(self, task_id: str, key: str) -> dict[int, Any]:
         """A task's values for the key, by map index in ascending order."""
         self.check_readable(task_id)

@@ -28,6 +28,7 @@ final class AirflowImportTest {
             "import_projects",
             "import_resuming",
             "import_runs",
+            "import_silent",
             "import_times",
             "import_together",
             "import_values",
