@@ -1,10 +1,12 @@
 """Where a job cannot do what its DAG did in Airflow, the import or the run says so."""
 
+import json
 from pathlib import Path
 from typing import Any
 
 import pytest
-from importing import differences, log, reference, results
+from importing import differences, import_dags, log, reference, results, write_dag
+from test_import_projects import commit, write
 
 VERSIONS = ["3", "2.11.2"]
 
@@ -52,3 +54,58 @@ with DAG("{prefix}{name}", schedule=None, start_date=START):
     for name in ("own", "beyond"):
         assert differences(prefix + name, expected[prefix + name], runs[name]) == []
         assert runs[name].info().warning_codes == ()
+
+
+def test_a_job_carries_the_project_files_that_its_tasks_name(
+    deploy: Any, admin: Any, tmp_path: Path
+) -> None:
+    files = ["config/prod.yaml", "sql/a.sql", "rates.csv", "seeds/a.csv", "unused/a", "ci.yaml"]
+    write(tmp_path, {name: name for name in files})
+    late = "def read(root):\n    return (root / 'seeds' / 'a.csv').read_text()"
+    write(tmp_path, {"dags/late.py": late})
+    commit(tmp_path)
+    report = deploy(
+        """
+        import os, pathlib
+        with DAG("carried"):
+            @task
+            def read(stage="prod"):
+                import late
+                root = pathlib.Path(__file__).parent.parent
+                return [
+                    (root / "config" / f"{stage}.yaml").read_text(),
+                    open(os.path.join(os.path.dirname(__file__), "..", "sql", "a.sql")).read(),
+                    root.joinpath("rates.csv").read_text(),
+                    late.read(root),
+                    "unused" in os.listdir(),
+                ]
+            read()
+        """
+    )
+
+    assert json.loads(results(admin.run_job("carried"))["read"]) == [*files[:4], False]
+    assert report["verdicts"]["ready"] == ["carried"]
+
+
+def test_a_file_that_is_left_out_has_a_cause_and_a_remedy(tmp_path: Path) -> None:
+    source = """
+        with DAG("lacking"):
+            BashOperator(task_id="t", bash_command="cat dags/.env dags/local.json dags/spool/new")
+        """
+    dags = write_dag(tmp_path, source)
+    write(dags, {".env": "", ".gitignore": "local.json", "local.json": "", "../web/x": ""})
+    (dags / "spool").mkdir()
+
+    notes = [
+        each["message"]
+        for each in import_dags(dags)["notes"]
+        if each["dag"] and not each["harmless"]
+    ]
+
+    assert len(notes) == 3
+    for remedy, path in {
+        "--env-file": ".env",
+        ".gitignore": "local.json",
+        ".gitkeep": "spool",
+    }.items():
+        assert any(remedy in each and each.endswith(": dags/" + path) for each in notes), notes

@@ -1,4 +1,4 @@
-"""Reports the DAGs that use a project file which their jobs do not carry."""
+"""Finds the project files that DAGs name, and reports those that their jobs do not carry."""
 
 import ast
 import contextlib
@@ -15,21 +15,43 @@ from signalbox_airflow.importer.model import Job, Options
 
 _UNUSED = re.compile(r"\.git|__pycache__|\.\w+_cache|\.DS_Store|.*\.pyc|airflow\.cfg")
 _TAKES_PATH = re.compile(r"join|joinpath|Path|open|with_name|r?glob|\w*dirs?|exists")
+_PROBE = re.compile(rb"""exists\(["'][\w.-]+["']\)""")
 _COMMENT_OR_ABSOLUTE = re.compile(r"""(?m)^\s*#.*|(?<![^\s=<>:(])["']?/\S*""")
 _SHOWS_MESSAGE = re.compile(r"print|debug|info|warn(ing)?|error|exception|\w+(Error|Exception)")
 _COMPUTED_PART = re.compile(r"\{\{.*?\}\}|\$?\{\w*\}|\$\w+|%[sd]|\[[\w!-]+\]|\?")
 _SEARCHED_BYTES_MAX = 1 << 20
 _NAMES_SHOWN = 5
+_ENV_FILE = "environment files, which jobs never carry (pass their values with --env-file)"
+_IGNORED = "ignored files, which jobs do not carry (change .gitignore, or use a variable)"
+_EMPTY = "directories without a file to carry (add a .gitkeep that is not ignored)"
+_OUTSIDE = (
+    "paths that jobs do not carry, such as logs and hidden, empty or large directories"
+    " (add a .gitkeep to an empty one, or else use an absolute path)"
+)
+
+
+def named(jobs: list[Job], sent: list[Path], options: Options) -> set[Path]:
+    """The paths beside or above the DAG folder that the jobs' code names."""
+    project = _Project(sent, options)
+    firsts = {parts[0] for job in jobs for _, parts in project.mentions(job, probes=False)}
+    beside = (directory / each for directory in options.dags.parents for each in firsts)
+    found = {each.resolve() for each in beside if os.path.exists(each)}
+    found = {e for e in found if options.may_send(e) and not options.dags.is_relative_to(e)}
+    # An asset without a file would make the job invalid.
+    carried = _Project(list(found), options).carried
+    return {each for each in found if each in carried.get(each.name, ())}
 
 
 def report(jobs: list[Job], sent: list[Path], options: Options) -> None:
     """Adds a note to each job whose code, or a script that it names, names a missing file."""
     project = _Project(sent, options)
     for job in jobs:
-        if lacking := project.lacking(job):
-            what = "names files that tasks do not get (.env, ignored, empty or not sent)"
-            paths = [os.path.relpath(each, options.project) for each in lacking]
-            job.note("", f"the code at {_some(sorted({*lacking.values()}))} {what}: {_some(paths)}")
+        lacking = project.lacking(job)
+        for cause in sorted({project.left_out[each] for each in lacking}):
+            own = [each for each in lacking if project.left_out[each] == cause]
+            places = _some(sorted({lacking[each] for each in own}))
+            paths = _some([os.path.relpath(each, options.project) for each in own])
+            job.note("", f"the code at {places} names {cause}: {paths}")
 
 
 def _some(names: list[str]) -> str:
@@ -40,8 +62,9 @@ def _some(names: list[str]) -> str:
 class _Project:
     def __init__(self, sent: list[Path], options: Options) -> None:
         self._sent, self._options = sent, options
-        self._carried: dict[str, list[Path]] = {}
-        self._left_out: list[Path] = []
+        self.carried: dict[str, list[Path]] = {}
+        self.left_out: dict[Path, str] = {}
+        """Each path that jobs do not carry, with the cause."""
         self._walk(options.project, [])
 
     def _walk(self, directory: Path, rules: list[tuple[Path, Any]]) -> bool:
@@ -58,38 +81,49 @@ class _Project:
             end = "/" * path.is_dir()
             matches = [e for at, e in rules if e.match_file(f"{path.relative_to(at)}{end}")]
             is_sent = any(path.is_relative_to(e) or e.is_relative_to(path) for e in self._sent)
-            is_sent &= path.name != ".env" and not (matches and matches[-1].include)
-            if is_sent and (not end or self._walk(path, rules)):
+            cause = _ENV_FILE * (path.name == ".env")
+            cause = cause or _IGNORED * bool(matches and matches[-1].include)
+            if is_sent and not cause and (not end or self._walk(path, rules)):
                 has_files = True
-                self._carried.setdefault(path.name, []).append(path)
+                self.carried.setdefault(path.name, []).append(path)
             elif not self._options.to.is_relative_to(path):
-                self._left_out.append(path)
+                self.left_out[path] = cause or (_EMPTY if is_sent else _OUTSIDE)
         return has_files
+
+    def mentions(self, job: Job, probes: bool = True) -> Iterator[tuple[str, tuple[str, ...]]]:
+        """Each path in the job's code and in the scripts that it names, with its file and line."""
+        files, seen, names = set(job.sources), set[Path](), set[str]()
+        while files:
+            seen |= files
+            for file in sorted(files):
+                for line, parts in _paths_in(file, probes):
+                    names.update(() if "*" in parts[-1] else parts)
+                    yield f"{os.path.relpath(file, self._options.project)}:{line}", parts
+            files = {file for name in names for file in self.carried.get(name, ())} - seen
+
+    def _matches(self, path: Path, pattern: str) -> bool:
+        """Above the DAG folder, a pattern such as *.yaml would match the project's own set-up."""
+        is_above = path.parent in self._options.dags.parents
+        return path.match(pattern) and not (is_above and re.fullmatch(r"\*\.\w+", pattern))
 
     def lacking(self, job: Job) -> dict[Path, str]:
         """The missing paths that the job uses, each with a file and line that names it."""
         names, ends, patterns = dict[str, str](), dict[str, str](), dict[str, str]()
-        files, seen = set(job.sources), set[Path]()
-        while files:
-            seen |= files
-            for file in sorted(files):
-                for line, parts in _paths_in(file):
-                    place = f"{os.path.relpath(file, self._options.project)}:{line}"
-                    if "*" in parts[-1]:
-                        patterns.setdefault("/".join(parts), place)
-                    else:
-                        names.update({each: place for each in parts if each not in names})
-                        ends.setdefault(parts[-1], place)
-            files = {file for name in names for file in self._carried.get(name, ())} - seen
+        for place, parts in self.mentions(job):
+            if "*" in parts[-1]:
+                patterns.setdefault("/".join(parts), place)
+            else:
+                names.update({each: place for each in parts if each not in names})
+                ends.setdefault(parts[-1], place)
         used = {each for path in job.sources | job.paths for each in (path, *path.parents)}
         own = os.path.relpath(self._options.dags / job.file, self._options.project)
         places = {
             each: names.get(each.name)
-            or next((place for pattern, place in patterns.items() if each.match(pattern)), "")
+            or next((at for pattern, at in patterns.items() if self._matches(each, pattern)), "")
             # Code that names a directory may read any of its files.
             or ends.get(each.parent.name, "") * (not self._options.dags.is_relative_to(each.parent))
             or own * (each in used)
-            for each in self._left_out
+            for each in self.left_out
         }
         return {
             e: at for e, at in sorted(places.items()) if at and not any(map(places.get, e.parents))
@@ -97,12 +131,12 @@ class _Project:
 
 
 @functools.cache
-def _paths_in(file: Path) -> list[tuple[int, tuple[str, ...]]]:
-    """The relative paths in a script or module, with their lines."""
+def _paths_in(file: Path, probes: bool) -> list[tuple[int, tuple[str, ...]]]:
+    """The relative paths in a script or module, with their lines. A probe is exists("NAME")."""
     texts: list[tuple[int, str]] = []
     with contextlib.suppress(OSError, SyntaxError, ValueError):
         if file.suffix != ".md" and file.stat().st_size <= _SEARCHED_BYTES_MAX:
-            data = file.read_bytes()
+            data = file.read_bytes() if probes else _PROBE.sub(b"exists()", file.read_bytes())
             is_python = file.suffix == ".py"
             texts += (
                 _strings(ast.parse(data)) if is_python else enumerate(data.decode().split("\n"), 1)

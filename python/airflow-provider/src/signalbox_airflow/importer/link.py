@@ -2,6 +2,7 @@
 
 import json
 import os
+from pathlib import Path
 
 from signalbox_airflow._imported import NO_RETRY, SHIM, SKIPPED, identifier, name
 from signalbox_airflow.importer import environment, left_out, project, tasks, values, writing
@@ -17,7 +18,11 @@ _SIGNALS = {
 def response(jobs: list[Job], problems: list[Remark], options: Options) -> Keys:
     by_name = {name(job.dag): job for job in jobs}
     assets = {asset["uri"]: asset for job in jobs for asset in job.assets}
-    layout = project.Layout(options, set().union(*(job.sources | job.paths for job in jobs)))
+    paths = set[Path]().union(*(job.sources | job.paths for job in jobs))
+    layout = project.Layout(options, paths)
+    # The files that jobs carry may name further ones.
+    while new := left_out.named(jobs, [options.dags, *layout.others], options) - paths:
+        layout = project.Layout(options, paths := paths | new)
     read = {key for job in jobs for kind, key in job.lookups if kind == environment.KIND}
     passed, others = environment.passed(options, [options.dags, *layout.others], read)
     for job in jobs:
