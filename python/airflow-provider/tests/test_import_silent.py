@@ -109,3 +109,23 @@ def test_a_file_that_is_left_out_has_a_cause_and_a_remedy(tmp_path: Path) -> Non
         ".gitkeep": "spool",
     }.items():
         assert any(remedy in each and each.endswith(": dags/" + path) for each in notes), notes
+
+
+def test_a_new_file_that_later_runs_miss_is_a_warning(deploy: Any, admin: Any) -> None:
+    deploy(
+        """
+        import pathlib, sqlite3
+        @task
+        def create(name):
+            pathlib.Path(name).parent.mkdir(exist_ok=True)
+            sqlite3.connect(name).executescript("CREATE TABLE t(x)")
+
+        for dag_id, name in (("kept", "include/dw.db"), ("passing", "tmp/dw.db")):
+            with DAG(dag_id):
+                create(name)
+        """
+    )
+    for job, codes in (("kept", ("airflow.lost-change",)), ("passing", ())):
+        run = admin.run_job(job)
+        run.wait()
+        assert run.info().warning_codes == codes

@@ -3,6 +3,7 @@
 import atexit
 import json
 import os
+import re
 import shutil
 import sys
 import tempfile
@@ -19,6 +20,10 @@ from signalbox_airflow.shim.hazards import warn
 _IGNORED_DIRECTORIES = {"__pycache__", _imported.XCOM_DIRECTORY}
 # Files that an Airflow subprocess creates in AIRFLOW_HOME. They are not the task's changes.
 _AIRFLOW_FILES = ("airflow.cfg", "webserver_config.py", "logs/")
+# New files that no later run should need, including what dbt generates.
+_TEMPORARY = re.compile(
+    r"(?i)(?<![a-z])(te?mp|scratch|cache|lock|logs?)(?![a-z])|(^|/)(target|dbt_packages)/"
+)
 _NAMES_SHOWN = 5
 _BACKEND = "AIRFLOW__SECRETS__BACKEND"
 _NAMED = "_project"
@@ -171,7 +176,14 @@ class Project:
                     kind = "deleted" if member.filename in deleted else "written"
                     base = self._versions.get(member.filename, _ORIGINAL)
                     member.comment = f"{kind} {base}".encode()
-        if files := [name for name in (*written, *deleted) if now.get(name) != (0, 0)]:
+        files = [name for name in (*written, *deleted) if now.get(name) != (0, 0)]
+        # An upstream task has already reported the files in `_versions`.
+        lost = [
+            name
+            for name in files
+            if name not in self._versions and (name in self._before or not _TEMPORARY.search(name))
+        ]
+        if files := lost or files:
             more = f" and {len(files) - _NAMES_SHOWN} more" * (len(files) > _NAMES_SHOWN)
             readers = (
                 "Only its downstream tasks in this run see"
@@ -182,8 +194,8 @@ class Project:
                 f"The task has changed {', '.join(files[:_NAMES_SHOWN])}{more} in its copy"
                 f" of the project. {readers} that."
             )
-            # New files are usually temporary. A file of the project is reset for the next run.
-            if any(name in self._before and name not in self._versions for name in files):
-                warn("airflow.lost-change", text)
+            if lost:
+                advice = " Keep data outside the project, and temporary files in a directory tmp."
+                warn("airflow.lost-change", text + advice)
             else:
                 print("INFO " + text)
