@@ -5,6 +5,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+import yaml
 from importing import differences, import_dags, log, reference, results, write_dag
 from test_import_projects import commit, write
 
@@ -129,3 +130,29 @@ def test_a_new_file_that_later_runs_miss_is_a_warning(deploy: Any, admin: Any) -
         run = admin.run_job(job)
         run.wait()
         assert run.info().warning_codes == codes
+
+
+def test_params_have_floats_of_any_size(deploy: Any, admin: Any, tmp_path: Path) -> None:
+    source = """
+        given = {
+            "small": Param(0.00001, type="number", minimum=1e-7, maximum=1e20),
+            "negative": -2.5e-9,
+            "large": 1e16,
+            "tiny": 1e-310,
+            "limit": Param(1.5, type="number", maximum=1e308),
+            "whole": Param(1e3, type="integer", minimum=0.5),
+        }
+        with DAG("floats", params=given):
+            BashOperator(task_id="bash", bash_command="echo {{ params.small }} {{ params.large }}")
+            @task
+            def show(params=None):
+                return repr(sorted(params.items()))
+            show()
+        """
+    assert deploy(source)["verdicts"]["ready"] == ["floats"]
+
+    run = admin.run_job("floats")
+    results(run)
+    assert differences("floats", reference(tmp_path / "dags", {})["floats"], run) == []
+    params = yaml.safe_load((tmp_path / "jobs/floats.yaml").read_text())["params"]
+    assert params["small"] == {"type": "number", "default": 1e-5, "min": 1e-7, "max": 1e20}

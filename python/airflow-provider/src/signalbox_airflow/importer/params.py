@@ -35,6 +35,7 @@ def fixed_arguments(dag: Any, name: str, literals: Literals) -> Keys:
     param = dag.params.get_param(name)
     given = _limits(param) | {"default": param.value}
     fixed = {k: v for k, v in given.items() if literals.has_param(dag.dag_id, name, k, v)}
+    fixed = {k: v for k, v in fixed.items() if _fits(v, _imported.param_type(param))}
     is_safe = _is_json(param.value) and not values.is_sensitive(name)
     # Without a default, tasks that read the param stay in the shim, which checks computed limits.
     if len(fixed) < len(given) or not is_safe or "${" in name + repr(param.value):
@@ -61,6 +62,13 @@ def _declaration(param: Any, fixed: Keys, masked: Callable[[str], str]) -> Keys:
     if text := param.description or param.schema.get("title"):
         keys["help"] = " ".join(masked(text).split())[:250]
     return keys
+
+
+def _fits(value: Any, kind: str) -> bool:
+    """Whether a parameter accepts the value. A number has at most 300 digits on each side."""
+    if not isinstance(value, float):
+        return True
+    return kind != "integer" and (value == 0 or 1e-280 < abs(value) < 1e280)
 
 
 def _is_json(value: Any) -> bool:

@@ -3,6 +3,7 @@
 import json
 import re
 from collections.abc import Iterator
+from decimal import Decimal
 from typing import Any
 
 from signalbox_airflow._imported import LOOKS_UP, name
@@ -138,6 +139,10 @@ class _Writer:
             return "{" + ", ".join(pairs) + "}"
         if isinstance(value, list):
             return "[" + ", ".join(map(self._flow, value)) + "]"
+        if isinstance(value, float) and "e" in repr(value):
+            # A parameter's number cannot have an exponent. The point keeps it a float.
+            digits = f"{Decimal(repr(value)):f}"
+            return digits if "." in digits else digits + ".0"
         if not isinstance(value, str):
             return json.dumps(value)
         plain = re.fullmatch(r"(-?[A-Za-z_/]|\d+[dhms])[\w./-]*", value, re.ASCII)
