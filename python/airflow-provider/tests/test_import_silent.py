@@ -156,3 +156,28 @@ def test_params_have_floats_of_any_size(deploy: Any, admin: Any, tmp_path: Path)
     assert differences("floats", reference(tmp_path / "dags", {})["floats"], run) == []
     params = yaml.safe_load((tmp_path / "jobs/floats.yaml").read_text())["params"]
     assert params["small"] == {"type": "number", "default": 1e-5, "min": 1e-7, "max": 1e20}
+
+
+@pytest.mark.parametrize("version", VERSIONS)
+def test_reading_a_withheld_environment_variable_is_a_warning(
+    version: str, deploy: Any, admin: Any, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv("SHOP_A_URL", "real")
+    deploy(
+        f"""
+        import os
+        @task
+        def read(shop):
+            return os.getenv(f"SHOP_{{shop}}_URL", "default")
+
+        for shop in "AB":
+            with DAG("shop{version[0]}" + shop, schedule=None, start_date=START):
+                read(shop)
+        """,
+        version=version,
+    )
+    for shop, codes in (("A", ("airflow.missing-env",)), ("B", ())):
+        run = admin.run_job(f"shop{version[0]}{shop}")
+        assert results(run)["read"] == "default"
+        assert run.info().warning_codes == codes
+        assert ("SHOP_A_URL" in log(run)) == bool(codes)

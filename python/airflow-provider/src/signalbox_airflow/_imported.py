@@ -24,6 +24,11 @@ SHIM_VARIABLES = "variables.json"
 """The file in the shim's archive with the variables that DAG files set during the import."""
 SHIM_LOADED = "loaded.json"
 """The file in the shim's archive with the non-secret variables read during the import."""
+SHIM_WITHHELD = "withheld.json"
+"""The file in the shim's archive with the importing shell's variables that tasks do not get.
+
+It has only a `digest` of each name, because the archive is committed.
+"""
 BACKEND = "signalbox_airflow.shim.backend.Backend"
 LOOKS_UP = ["run", "vars.*", "secrets.airflow-*", "connections.airflow-*"]
 REPORTED = "signalbox_reported"
@@ -68,7 +73,7 @@ class Refused(BaseException):
 def isolate_airflow() -> None:
     """Keeps Airflow away from its database and remote logs. Call it before Airflow is imported."""
     if "AIRFLOW_HOME" not in os.environ:
-        home = Path(tempfile.gettempdir(), f"{HOME_PREFIX}{os.getuid()}-{_digest(sys.prefix)}")
+        home = Path(tempfile.gettempdir(), f"{HOME_PREFIX}{os.getuid()}-{digest(sys.prefix)}")
         home.mkdir(mode=0o700, exist_ok=True)
         # Use the directory only if this user owns it, because Airflow runs the plugins in it.
         owned = home.lstat().st_uid == os.getuid()
@@ -85,14 +90,14 @@ def name(text: str) -> str:
         # The match is a plain str, even if `text` is a member of a str enum.
         return valid[0]
     readable = re.sub(r"[^\w.-]+", "-", text, flags=re.ASCII).strip(".-")[:100]
-    return f"{readable}-{_digest(text)}".lstrip("-")
+    return f"{readable}-{digest(text)}".lstrip("-")
 
 
 def identifier(text: str) -> str:
     """A valid name for an output, a variable or an environment variable, made as in `name`."""
     if valid := re.fullmatch(r"[A-Za-z_]\w{0,99}", text, re.ASCII):
         return valid[0]
-    return re.sub(r"\W+|^(?=\d)", "_", text, flags=re.ASCII)[:90] + "_" + _digest(text)
+    return re.sub(r"\W+|^(?=\d)", "_", text, flags=re.ASCII)[:90] + "_" + digest(text)
 
 
 def secret_name(kind: str, key: str) -> str:
@@ -126,7 +131,7 @@ def xcom_path(dag_id: str, task_id: str) -> str:
 
 
 def graph_hash(dag: Any) -> str:
-    return _digest(
+    return digest(
         json.dumps(
             sorted(
                 (task.task_id, is_mapped(task), task.trigger_rule, sorted(task.upstream_task_ids))
@@ -211,13 +216,29 @@ def param_type(param: Any) -> str:
 
 def param_hash(name: str, value: object) -> str:
     """Identifies a param's value in a few bytes, because each task of a job has a copy."""
-    return _digest(json.dumps([name, value]))
+    return digest(json.dumps([name, value]))
 
 
-def _digest(text: str) -> str:
+def digest(text: str) -> str:
     return hashlib.sha256(text.encode(errors="backslashreplace")).hexdigest()[:8]
 
 
 def in_utc(time: datetime) -> datetime:
     """Converts to a plain UTC datetime. Pendulum's `astimezone` result loses its zone on `+`."""
     return datetime.fromtimestamp(time.timestamp(), timezone.utc)
+
+
+def is_own(file: str, root: Path) -> bool:
+    return file.startswith(str(root)) and "site-packages" not in file
+
+
+def serves(frame: Any, root: Path) -> bool:
+    """Whether the project's code called this library frame, other than through an import."""
+    while frame and not is_own(frame.f_code.co_filename, root):
+        module = frame.f_globals.get("__name__", "")
+        if frame.f_code.co_name == "<module>" or module.startswith(
+            ("airflow.", "signalbox_airflow.")
+        ):
+            return False
+        frame = frame.f_back
+    return frame is not None

@@ -11,6 +11,7 @@ from pathlib import Path
 from typing import Any
 from unittest import mock
 
+from signalbox_airflow._imported import is_own, serves
 from signalbox_airflow.importer.model import BadInput, Options
 
 KIND = "environment variable"
@@ -92,10 +93,10 @@ def recording(
         # dict(os.environ) also calls this method directly, for every name.
         line = linecache.getline(file, frame.f_lineno)
         by_name = frame is not sys._getframe(1) or "environ[" in line
-        if by_name and _is_own(file, root):
+        if by_name and is_own(file, root):
             read.add((KIND, name))
         value = original(environ, name)
-        if by_name and _serves(frame, root):
+        if by_name and serves(frame, root):
             read.add((KIND, name))
             if replace and is_passed(name):
                 return replace(name)
@@ -103,19 +104,3 @@ def recording(
 
     with mock.patch.object(type(os.environ), "__getitem__", get):
         yield
-
-
-def _is_own(file: str, root: Path) -> bool:
-    return file.startswith(str(root)) and "site-packages" not in file
-
-
-def _serves(frame: Any, root: Path) -> bool:
-    """Whether the project's code called this library frame, other than through an import."""
-    while frame and not _is_own(frame.f_code.co_filename, root):
-        module = frame.f_globals.get("__name__", "")
-        if frame.f_code.co_name == "<module>" or module.startswith(
-            ("airflow.", "signalbox_airflow.")
-        ):
-            return False
-        frame = frame.f_back
-    return frame is not None

@@ -57,7 +57,7 @@ def response(jobs: list[Job], problems: list[Remark], options: Options) -> Keys:
         ],
         "notes": [each._asdict() for each in (*notes, *(n for j in jobs for n in j.notes))],
         "needs": _needs(jobs, options),
-        "shim": project.shim(values.set_while_loading(jobs), loaded) if jobs else "",
+        "shim": project.shim(values.set_while_loading(jobs), loaded, others) if jobs else "",
         "rehearsal": writing.rehearsal(jobs, options, shim) if jobs else "",
         "positions": [job.position for job in jobs if job.position],
         "read": [

@@ -121,7 +121,7 @@ def _has_files(path: Path) -> bool:
     return path.is_file() or any(e.is_file() and e.suffix != ".pyc" for e in path.rglob("*"))
 
 
-def shim(variables: dict[str, str], loaded: dict[str, str | None]) -> str:
+def shim(variables: dict[str, str], loaded: dict[str, str | None], withheld: set[str]) -> str:
     """The shim as a zip application in Base64. The same input always gives the same bytes."""
     package = importlib.resources.files("signalbox_airflow")
     modules: tuple[str, ...] = (
@@ -144,6 +144,8 @@ def shim(variables: dict[str, str], loaded: dict[str, str | None]) -> str:
             archive.writestr(zipfile.ZipInfo(name + ".py"), text)
         archive.writestr(zipfile.ZipInfo(_imported.SHIM_VARIABLES), json.dumps(variables))
         archive.writestr(zipfile.ZipInfo(_imported.SHIM_LOADED), json.dumps(loaded))
+        digests = dict.fromkeys(sorted(map(_imported.digest, withheld)))
+        archive.writestr(zipfile.ZipInfo(_imported.SHIM_WITHHELD), json.dumps(digests))
         for name in names:
             archive.writestr(
                 zipfile.ZipInfo("signalbox_airflow/" + name), (package / name).read_bytes()

@@ -5,9 +5,12 @@ import os
 import sys
 import zipfile
 from collections.abc import Callable
+from pathlib import Path
+from typing import Any
 
 from signalbox_airflow import _airflow, _imported, _lookup, _namespace
 from signalbox_airflow._imported import Refused
+from signalbox_airflow.shim.hazards import warn
 from signalbox_airflow.shim.xcom import set_output
 
 
@@ -20,8 +23,31 @@ def _in_shim(name: str) -> dict[str, str | None]:
 
 # Read these now: a warm interpreter outlives the attempt's directory, which has the archive.
 _IMPORTED, _LOADED = _in_shim(_imported.SHIM_VARIABLES), _in_shim(_imported.SHIM_LOADED)
+_WITHHELD = _in_shim(_imported.SHIM_WITHHELD)
 # A task's outputs are limited to 16 KiB, and XCom values may take 4 KiB of that.
 _STORED_BYTES_MAX = 12_000
+
+
+def watch_environment(root: Path) -> None:
+    """Warns when the project's code misses an environment variable that the importing shell had."""
+    cls: Any = type(os.environ)
+    original = cls.__getitem__
+
+    def get(environ: Any, name: str) -> Any:
+        try:
+            return original(environ, name)
+        except KeyError:
+            is_withheld = _imported.digest(os.fsdecode(name)) in _WITHHELD
+            if is_withheld and _imported.serves(sys._getframe(1), root):
+                warn(
+                    "airflow.missing-env",
+                    f"The task has read the environment variable {name}, which the importing shell"
+                    " had, but the job lacks. Import again with --env-file.",
+                )
+            raise
+
+    if _WITHHELD:
+        cls.__getitem__ = get
 
 
 class AttemptLookups:

@@ -15,7 +15,7 @@ from signalbox_airflow import _airflow, _imported, _lookup
 from signalbox_airflow._airflow import V2, XComArg
 from signalbox_airflow._imported import Refused, Unsupported, is_mapped
 from signalbox_airflow.shim import assets, dag_run, hazards, history, other_dags, rehearsal, states
-from signalbox_airflow.shim.lookups import AttemptLookups
+from signalbox_airflow.shim.lookups import AttemptLookups, watch_environment
 from signalbox_airflow.shim.project import Project
 from signalbox_airflow.shim.runtime import Result, Runtime
 from signalbox_airflow.shim.waiting import Wait
@@ -64,6 +64,7 @@ class _Attempt:
         self.lookups = AttemptLookups()
         self._project = Project()
         self._runtime: Runtime = _Runtime(self.lookups)
+        watch_environment(self._project.root)
         self._wait = Wait(None)
         self._index = int(os.environ.get("SIGNALBOX_AIRFLOW_MAP_INDEX", "-1"))
         self._number = int(os.environ["SIGNALBOX_ATTEMPT_NUMBER"])

@@ -11,6 +11,7 @@ public enum WarningCode {
   // spotless:off
   AIRFLOW_CHANGED_SCHEDULE("airflow.changed-schedule", "the DAG's schedule is no longer its job's", "import the DAG again"),
   AIRFLOW_LOST_CHANGE("airflow.lost-change", "a new or changed file in the project reaches no later run, or two parallel tasks have changed one file", "keep the file outside the project, or give the tasks separate files"),
+  AIRFLOW_MISSING_ENV("airflow.missing-env", "a task reads an environment variable that the importing shell had, but its job lacks", "import the DAG again with `--env-file`"),
   AIRFLOW_MISSING_HISTORY("airflow.missing-history", "a task reads earlier runs or their XCom values, and none are recorded", "check the result; a switch-over brings Airflow's history"),
   AIRFLOW_MISSING_XCOM("airflow.missing-xcom", "a task reads the XCom values of a failed task, which could not store them, or of parallel map indexes", "check the result; retry the failed task, or pass `map_indexes`"),
   AIRFLOW_NOT_TRIGGERED("airflow.not-triggered", "a task has triggered a DAG and then skipped itself, so that DAG was not started", "trigger the DAG in a task of its own"),
