@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 import yaml
 from importing import differences, import_dags, log, reference, results, write_dag
-from test_import_projects import commit, write
+from test_import_projects import attempt, commit, write
 
 VERSIONS = ["3", "2.11.2"]
 
@@ -181,3 +181,33 @@ def test_reading_a_withheld_environment_variable_is_a_warning(
         assert results(run)["read"] == "default"
         assert run.info().warning_codes == codes
         assert ("SHOP_A_URL" in log(run)) == bool(codes)
+
+
+def test_a_missing_connection_that_code_names_is_reported(
+    deploy: Any, cluster: Any, tmp_path: Path
+) -> None:
+    uses = {
+        "literal": 'BaseHook.get_connection("gone_literal")',
+        "constant": "Connection.get(conn_id=NAME)",
+        "hook": 'PostgresHook(database="a", postgres_conn_id="gone_hook")',
+        "present": 'PostgresHook("here"), BaseHook.get_connection(str(NAME))',
+    }
+    source = """
+from airflow.providers.postgres.hooks.postgres import PostgresHook
+from airflow.sdk import BaseHook, Connection
+NAME = "gone_constant"
+with DAG("template"):
+    BashOperator(task_id="t", bash_command="echo {{ conn.gone_template.host }}")
+"""
+    for name, code in uses.items():
+        source += f"with DAG('{name}'):\n    @task\n    def t():\n        {code}\n    t()\n"
+    (tmp_path / "c.json").write_text(json.dumps({"here": "http://127.0.0.1"}))
+
+    report = deploy(source, "--connections", tmp_path / "c.json")
+
+    lacking = ["constant", "hook", "literal", "template"]
+    notes = {each["dag"]: each["message"] for each in report["notes"] if not each["harmless"]}
+    assert notes == {e: f"the connection gone_{e} is not in Airflow's export" for e in lacking}
+    assert report["verdicts"]["ready"] == ["present"]
+    _, output = attempt("run", tmp_path / "jobs/.rehearsal.yaml", env=cluster.env)
+    assert "These DAGs would fail: " + " ".join(lacking) in output

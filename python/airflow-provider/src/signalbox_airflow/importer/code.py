@@ -27,8 +27,13 @@ SET = "set variable"
 TRIGGERED = "triggered DAG"
 PULLED = "pulled task"
 FOUND_RUNS = "DAG whose runs it finds"
+CONNECTION = "connection"
 _SETTERS = r"Variable\.(?:set|update|setdefault|delete)"
 _LOOKUPS = {
+    CONNECTION: (
+        r"(?:Hook\.get_(?:connection|hook)|\bConnection\.get(?:_connection_from_secrets)?|Hook)"
+        rf"\((?:[^()]*conn_id\s*=|(?!\s*\w+\s*=)){_ARGUMENT}"
+    ),
     SET: rf"{_SETTERS}\({_ARGUMENT}",
     TRIGGERED: rf"\b(?:trigger_dag_id\s*=(?!=)|trigger_dag\(){_ARGUMENT}",
     FOUND_RUNS: rf"\b(?:DagRun\.find|(?<!\.)get_last_dagrun)\({_ARGUMENT}",
@@ -199,6 +204,8 @@ class Code:
     def _add_template(self, text: str) -> None:
         for expression in re.findall(r"(?s)\{[{%].*?[%}]\}", text):
             self._add_source(expression, {})
+            names = _matches(r"(?<![\w.])conn\.(\w+)\b(?!\()", expression)
+            self.lookups |= {(CONNECTION, each) for each in names}
         self._add_template_files(text)
         self._add_path(text)
         self.texts += re.findall("AIRFLOW_HOME", text)

@@ -4,7 +4,7 @@ from typing import Any
 from signalbox_airflow import _airflow, _imported
 from signalbox_airflow._airflow import V2, Asset
 from signalbox_airflow.importer import arguments, params, schedules, settings, switch, tasks, values
-from signalbox_airflow.importer.code import SET, TRIGGERED
+from signalbox_airflow.importer.code import CONNECTION, SET, TRIGGERED
 from signalbox_airflow.importer.loaded import LoadedFile
 from signalbox_airflow.importer.model import Job, Keys, Options, duration
 from signalbox_airflow.shim import assets
@@ -52,6 +52,9 @@ def translate(dag: Any, file: str, options: Options, loaded: LoadedFile) -> Job:
     _note_fixed_schedule(dag, job, options)
     for code in everything:
         job.sets |= code.names(SET)
+        job.connections |= code.names(CONNECTION)
+    # Code may treat a connection as optional, so a missing one must not stop a git sync.
+    job.lookups |= {(CONNECTION, each) for each in job.connections if not options.synced}
     job.task_ids = [each.task_id for each in dag.topological_sort()]
     job.shim["env"]["SIGNALBOX_AIRFLOW_WITHOUT_XCOM"] = " ".join(translator.without_xcom) or None
     if names := sorted(translator.fixed_params):

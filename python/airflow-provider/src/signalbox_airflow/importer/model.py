@@ -178,6 +178,8 @@ class Job:
     """Whether a task needs Airflow only because the DAG file reads variables while it loads."""
     position: Keys | None = None
     """With --switch-over, what the job takes over from Airflow: last run, pause and XCom."""
+    connections: set[str] = field(default_factory=set)
+    """The ids of the connections that code and templates name."""
     task_ids: list[str] = field(default_factory=list)
     history: str = ""
     """The prefix of the variables that record the DAG's earlier runs, if its tasks read them."""

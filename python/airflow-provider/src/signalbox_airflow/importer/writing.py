@@ -42,6 +42,7 @@ def rehearsal(jobs: list[Job], options: Options, shim: str) -> str:
     for job in jobs:
         env = job.environment | job.shim["env"] | {"SIGNALBOX_AIRFLOW_UPDATES": None, "<<": None}
         env |= dict.fromkeys(("SIGNALBOX_AIRFLOW_TASK_STATE", "SIGNALBOX_AIRFLOW_WITHOUT_XCOM"))
+        env["SIGNALBOX_AIRFLOW_CONNECTIONS"] = "\n".join(sorted(job.connections)) or None
         own[name(job.dag)] = {
             "command": [options.python, shim, "rehearse", " ".join(job.task_ids)],
             "env": dict(_present(env)),

@@ -147,7 +147,10 @@ class _Attempt:
         ]
         if failures:
             print(f"These tasks would fail: {', '.join(failures)}", file=sys.stderr)
-        return int(bool(failures))
+        named = os.environ.get("SIGNALBOX_AIRFLOW_CONNECTIONS", "").splitlines()
+        if missing := [each for each in named if self.lookups.connection(each) is None]:
+            print(f"The namespace has no connection {', '.join(missing)}.", file=sys.stderr)
+        return int(bool(failures or missing))
 
     def expand(self, node_id: str) -> int:
         """Outputs the map indexes of a mapped task or group. Exits as skipped if there are none."""
