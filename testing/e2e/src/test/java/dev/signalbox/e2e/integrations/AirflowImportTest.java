@@ -23,6 +23,7 @@ final class AirflowImportTest {
         environment(),
         temp,
         files(
+            "import_computed",
             "import_files",
             "import_limits",
             "import_projects",
