@@ -27,8 +27,13 @@ SET = "set variable"
 TRIGGERED = "triggered DAG"
 PULLED = "pulled task"
 FOUND_RUNS = "DAG whose runs it finds"
+CONNECTION = "connection"
 _SETTERS = r"Variable\.(?:set|update|setdefault|delete)"
 _LOOKUPS = {
+    CONNECTION: (
+        r"(?:Hook\.get_(?:connection|hook)|\bConnection\.get(?:_connection_from_secrets)?|Hook)"
+        rf"\((?:[^()]*conn_id\s*=|(?!\s*\w+\s*=)){_ARGUMENT}"
+    ),
     SET: rf"{_SETTERS}\({_ARGUMENT}",
     TRIGGERED: rf"\b(?:trigger_dag_id\s*=(?!=)|trigger_dag\(){_ARGUMENT}",
     FOUND_RUNS: rf"\b(?:DagRun\.find|(?<!\.)get_last_dagrun)\({_ARGUMENT}",
@@ -98,6 +103,11 @@ class Code:
     def reads_earlier_xcom_of(self, task_id: str) -> bool:
         names_task = rf"""(?=[^()]*["']{re.escape(task_id)}["'])"""
         return self.mentions(rf"xcom_pull\({names_task}[^()]*include_prior_dates\s*=\s*True")
+
+    def reads_other_indexes_of(self, task_id: str) -> bool:
+        """Whether an xcom_pull of the task has no map index, or a constant one."""
+        names_task = rf"""(?=[^()]*["']{re.escape(task_id)}["'][^()]*\))"""
+        return self.mentions(rf"xcom_pull\({names_task}(?![^()]*(map_indexes\s*=\s*[^\d\s]|\*\*))")
 
     def unsupported(self) -> list[str]:
         return [what for pattern, what in _NEEDS_DATABASE.items() if self.mentions(pattern)]
@@ -194,6 +204,8 @@ class Code:
     def _add_template(self, text: str) -> None:
         for expression in re.findall(r"(?s)\{[{%].*?[%}]\}", text):
             self._add_source(expression, {})
+            names = _matches(r"(?<![\w.])conn\.(\w+)\b(?!\()", expression)
+            self.lookups |= {(CONNECTION, each) for each in names}
         self._add_template_files(text)
         self._add_path(text)
         self.texts += re.findall("AIRFLOW_HOME", text)

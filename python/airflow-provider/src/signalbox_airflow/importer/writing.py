@@ -3,6 +3,7 @@
 import json
 import re
 from collections.abc import Iterator
+from decimal import Decimal
 from typing import Any
 
 from signalbox_airflow._imported import LOOKS_UP, name
@@ -41,6 +42,7 @@ def rehearsal(jobs: list[Job], options: Options, shim: str) -> str:
     for job in jobs:
         env = job.environment | job.shim["env"] | {"SIGNALBOX_AIRFLOW_UPDATES": None, "<<": None}
         env |= dict.fromkeys(("SIGNALBOX_AIRFLOW_TASK_STATE", "SIGNALBOX_AIRFLOW_WITHOUT_XCOM"))
+        env["SIGNALBOX_AIRFLOW_CONNECTIONS"] = "\n".join(sorted(job.connections)) or None
         own[name(job.dag)] = {
             "command": [options.python, shim, "rehearse", " ".join(job.task_ids)],
             "env": dict(_present(env)),
@@ -138,6 +140,10 @@ class _Writer:
             return "{" + ", ".join(pairs) + "}"
         if isinstance(value, list):
             return "[" + ", ".join(map(self._flow, value)) + "]"
+        if isinstance(value, float) and "e" in repr(value):
+            # A parameter's number cannot have an exponent. The point keeps it a float.
+            digits = f"{Decimal(repr(value)):f}"
+            return digits if "." in digits else digits + ".0"
         if not isinstance(value, str):
             return json.dumps(value)
         plain = re.fullmatch(r"(-?[A-Za-z_/]|\d+[dhms])[\w./-]*", value, re.ASCII)

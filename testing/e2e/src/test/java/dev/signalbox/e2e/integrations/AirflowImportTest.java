@@ -23,11 +23,13 @@ final class AirflowImportTest {
         environment(),
         temp,
         files(
+            "import_computed",
             "import_files",
             "import_limits",
             "import_projects",
             "import_resuming",
             "import_runs",
+            "import_silent",
             "import_times",
             "import_together",
             "import_values",
