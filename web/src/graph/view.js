@@ -255,7 +255,7 @@ export function Graph({ tasks, taskHref }) {
     ? html`<${Button} onClick=${() => setParams({ expand: null })}>Collapse groups<//>`
     : closed.length > 0 && html`<${Button} onClick=${() => setParams({ expand: closed })}>Expand groups<//>`;
   const finder =
-    tasks.some(({ childOf }) => childOf) && html`<div><${Filter} name="model" label="Find a model" /></div>`;
+    tasks.some(({ childOf }) => childOf) && html`<div><${Filter} name="model" label="Find a model or step" /></div>`;
   const notable = search ? nodes.findIndex(({ name }) => name === part.first) : notableOf(nodes, expanded.at(-1));
   return html`<${Canvas} title=${title} actions=${[finder, !search && actions]} label="Tasks and their dependencies" layout=${layout}
     subject="${failed} ${expanded} ${search}" notable=${notable} draw=${draw} />`;
