@@ -121,12 +121,22 @@ def test_a_new_file_that_later_runs_miss_is_a_warning(deploy: Any, admin: Any) -
             pathlib.Path(name).parent.mkdir(exist_ok=True)
             sqlite3.connect(name).executescript("CREATE TABLE t(x)")
 
-        for dag_id, name in (("kept", "include/dw.db"), ("passing", "tmp/dw.db")):
+        for dag_id, name in (("kept", "include/load_log.db"), ("passing", "tmp/dw.db")):
             with DAG(dag_id):
                 create(name)
+
+        @task(retries=1, retry_delay=0)
+        def resume(ti=None):
+            pathlib.Path("progress").touch()
+            assert ti.try_number > 1
+            pathlib.Path("progress").unlink()
+
+        with DAG("resumed"):
+            resume()
         """
     )
-    for job, codes in (("kept", ("airflow.lost-change",)), ("passing", ())):
+    lost = ("airflow.lost-change",)
+    for job, codes in (("kept", lost), ("passing", ()), ("resumed", lost)):
         run = admin.run_job(job)
         run.wait()
         assert run.info().warning_codes == codes

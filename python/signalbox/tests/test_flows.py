@@ -269,6 +269,7 @@ def test_a_future_can_be_awaited():
         first = await increment.submit(1)
         await first.wait()
         others = await increment.map([first, 5])
+        assert wait(others) == (set(others), set())
         return [await each.result() for each in (first, *others)]
 
     assert asyncio.run(main()) == [2, 3, 6]

@@ -20,9 +20,9 @@ class Config:
     target = "dev"
 
 @task
-def show(value=None): print(value)
+def show(value=None, other=None): print(value)
 @task
-def make(): return {{"rows": [1]}}
+def make(month=None): return {{"rows": [1]}}
 @task
 def months(): return ["01", "02", "03"]
 """
@@ -65,6 +65,12 @@ CASES = [
     ("value['rows'][0] = 2; return 1", "", "made = make(); first(made); show(made)", ARGUMENT),
     ("value['rows'][0] = 2; return 1", "", "made = make(); first(made); show(made['rows'])", ARGUMENT),
     ("value['rows'][0] = 2; return value", "", "show(first(make()))", None),
+    ("value['rows'] = 2", "", "made = make.map(months()); first.map(made); show(made)", ARGUMENT),
+    ("value[0]['rows'] = 2", "", "made = make.map(months()); first(made); show.map(made)", ARGUMENT),
+    ("value['rows'] = 2", "", "made = make.map(months())\nfor each in made: first(each)\nshow(made)", ARGUMENT),
+    ("value['rows'] = 2", "", "show(first.map(make.map(months())))", None),
+    ("", "", "names = months(); show.map(make.map(names), other=names)", "python.unmapped-list"),
+    ("", "", "show.map(make.map(months()), other=make())", None),
     ("return len(value)", "", "made = make(); first(made); show(made)", None),
 ]
 

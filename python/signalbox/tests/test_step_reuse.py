@@ -194,3 +194,52 @@ def test_work_that_is_not_done_fails_the_task(project, body, error):
     def main(): {body}
     """)
     assert error in project.cli("run", "flows.py", code=1)
+
+
+DIVERGING = """
+import shutil, subprocess
+
+@step
+def add_row(n):
+    if n == 2:
+        outage()
+@step
+def publish(): pass
+@step
+def fallback(): pass
+@step
+def exists(): return (HERE / "table").exists()
+@step
+def create(): (HERE / "table").touch()
+@step
+def fill(): outage(); note("filled")
+@step
+def send(): return {"success": task.info().attempt > 1}
+@step
+def write(): subprocess.run(["touch", HERE / "parts/one"], check=True)
+
+def tolerated(n):
+    try:
+        add_row(n)
+    except ConnectionError:
+        return False
+    return True
+
+@flow(retries={"count": 1, "delay": "0s"})
+def diverging():
+"""
+
+
+@pytest.mark.parametrize(("body", "expected"), [
+    ("done = [tolerated(n) for n in (1, 2, 3)]; publish(); assert all(done)", "publish is reused, although add_row"),
+    ("assert all([tolerated(n) for n in (1, 2, 3)]); publish()", None),
+    ("tolerated(2) or fallback(); crash('end')", "their work may be repeated: fallback"),
+    ("exists() or (create(), fill()); assert (HERE / 'witness').exists()", None),
+    ("assert send()['success']", None),
+    ("shutil.rmtree(HERE / 'parts', True); os.mkdir(HERE / 'parts'); write(); crash('end')", "has deleted one"),
+])
+def test_a_retry_that_takes_another_course_is_right_or_says_so(project, body, expected):
+    project.write(f"{COMMON}{DIVERGING}    {body}\n")
+    output = project.cli("run", "flows.py:diverging")
+
+    assert expected in output if expected else "warning" not in output.lower()

@@ -29,6 +29,8 @@ _replaced: set[str] = set()
 """The files that this process has truncated or replaced."""
 _produced: dict[str, str] = {}
 """The hashes of the files that finished or reused steps have replaced, as they left them."""
+_removed: dict[str, float] = {}
+"""The files that code outside steps has deleted, with the time of their last change."""
 _unchanged: dict[tuple[object, str], int] = {}
 
 
@@ -46,6 +48,8 @@ def _observe(event: str, arguments: tuple[Any, ...]) -> None:
         _digest.temporary.setdefault(os.path.dirname(path), set()).add(os.path.basename(path))
         path, replaces = arguments[0], False
     else:
+        if event in ("os.remove", "shutil.rmtree") and not _written.get():
+            _note_removal(os.path.abspath(os.fsdecode(arguments[0])))
         return
     path = os.path.abspath(os.fsdecode(path))
     if replaces:
@@ -53,6 +57,22 @@ def _observe(event: str, arguments: tuple[Any, ...]) -> None:
         _produced.pop(path, None)
     for each in _written.get():
         each.add(path)
+
+
+def _note_removal(path: str) -> None:
+    if not path.startswith(_digest.HOME + os.sep) and not _digest.temporary_root(path):
+        for each in _variables.listing(path) or [path]:
+            try:
+                if os.path.isfile(each) and len(_removed) < _variables.ITEMS_MAX:
+                    _removed[each] = os.path.getmtime(each)
+            except OSError:
+                continue
+
+
+def removed(started: float, ended: float) -> str:
+    """Names a deleted file that was written between these times, by a library or a subprocess."""
+    # A file's time may lag by a tick of the kernel's clock.
+    return next((x for x, time in list(_removed.items()) if started - 0.01 <= time <= ended), "")
 
 
 if "SIGNALBOX_CHECKPOINTS" in os.environ:
@@ -115,8 +135,12 @@ def context(function: Any, ignored: Collection[str]) -> object:
     values = list(map(getattr(function, "__globals__", {}).get, names))
     owners = [x for x in values if isinstance(x, (type, types.ModuleType)) and _variables.is_own(x)]
     values += (vars(owner).get(name) for owner in owners for name in names)
-    values += (x for x in copy_context().values() if isinstance(x, (str, int)) and x)
-    return dict(os.environ), os.getcwd(), _variables.state(values, _variables.ITEMS_MAX)
+    state = _variables.state(values, _variables.ITEMS_MAX)
+    return dict(os.environ), os.getcwd(), _context_variables(), state
+
+
+def _context_variables() -> dict[object, object]:
+    return {k: v for k, v in copy_context().items() if isinstance(v, (str, int)) and v}
 
 
 class Effects:
@@ -130,7 +154,7 @@ class Effects:
         self._slow: set[str] = set()
         self._before = {x: self._global(x) for x in self._names if x not in ignored}
         self._environment = dict(os.environ._data)  # type: ignore[attr-defined]
-        self._modules = len(sys.modules)
+        self._context, self._modules = _context_variables(), len(sys.modules)
         self._directory, self._decimals = os.getcwd(), _variables.decimals()
         self._entries = _variables.listing(_digest.HOME)
         self._paths: set[str] = set()
@@ -170,6 +194,8 @@ class Effects:
             return "it changes os.environ"
         if os.getcwd() != self._directory:
             return "it changes the working directory"
+        if _context_variables() != self._context:
+            return "it sets a context variable"
         if _variables.decimals() != self._decimals:
             return "it changes the decimal context"
         for name, before in self._before.items():

@@ -13,7 +13,7 @@ import sys
 import traceback
 from collections.abc import Awaitable, Callable, Generator, Iterable, Iterator, Mapping
 from concurrent import futures
-from typing import Any, Generic, TypeVar
+from typing import Any, Generic, NamedTuple, TypeVar
 
 from signalbox import _step, _step_call
 
@@ -279,9 +279,15 @@ def _seconds(delay: Any) -> float:
     return float(delay.total_seconds() if hasattr(delay, "total_seconds") else delay)
 
 
-def wait(calls: Iterable[Future[Any]]) -> None:
-    """Waits until all of these calls have ended."""
-    Futures(calls).wait()
+class Waited(NamedTuple):
+    done: set[Future[Any]]
+    not_done: set[Future[Any]]
+
+
+def wait(calls: Iterable[Future[Any]], timeout: float | None = None) -> Waited:
+    """Waits until all of these calls have ended, or for `timeout` seconds."""
+    by_inner = {each._inner: each for each in calls}
+    return Waited(*({by_inner[x] for x in part} for part in futures.wait(by_inner, timeout)))
 
 
 def as_completed(calls: Iterable[Future[_R]]) -> Iterator[Future[_R]]:

@@ -41,6 +41,12 @@ class Journal:
         )
         self.reused = 0
         self.last_reused: Any = None
+        self.seen: set[str] = set()
+        """The steps that this attempt has called."""
+        self.recovered = ""
+        """The first step of this attempt that has succeeded after failing in an earlier one."""
+        self.failed_at = float("inf")
+        """When that step had failed. What was recorded later may depend on its failure."""
         self.deleter = ""
         """The last step of this attempt that has only deleted rows."""
         self._lock = _thread.allocate_lock()
@@ -93,7 +99,8 @@ class Journal:
                 key = f"{call}.{number}"
                 record = self._records.get(key)
                 # Another process of this attempt has used a key with a record of this attempt.
-                is_used = key in self._taken or (record and record["attempt"] == self.attempt)
+                is_own = record and record["attempt"] == self.attempt and not record.get("raised")
+                is_used = key in self._taken or is_own
                 if not is_used and (
                     key not in self._given_back or self._given_back[key] == context()
                 ):
@@ -119,11 +126,11 @@ class Journal:
         return len(self._versions.get(path, ())) > 1
 
     def has_failed(self) -> bool:
-        """Whether an earlier attempt has ended with an exception."""
+        """Whether an earlier attempt has ended with an exception that no step raised."""
         return _FAILED in self._records
 
     def mark_failed(self) -> None:
-        """A step that has returned False may be the cause, so it is not reused after this."""
+        """A step whose result reports a failure may be the cause, so it is not reused after this."""
         self.add(_FAILED, {"name": _FAILED}, [])
 
     def take_clean_ups(self) -> str:
@@ -139,10 +146,13 @@ class Journal:
             checkpoint._store(dict.fromkeys(names))
             self._records, self._loose, self._loose_bytes, self._batch_bytes = {}, {}, 0, 0
 
-    def unused(self) -> list[str]:
-        """The names of the calls of earlier attempts that this one should have made too."""
+    def follows_failure(self, record: Record) -> bool:
+        return bool(record.get("times", [0])[0] >= self.failed_at)
+
+    def unused(self) -> list[Record]:
+        """The calls of earlier attempts that this one should have made too."""
         return [
-            record["name"]
+            record
             for key, record in self._records.items()
             if record.get("due") and key not in self._taken and record["attempt"] != self.attempt
         ]
@@ -155,6 +165,8 @@ class Journal:
         """Returns when the record is durable. With `masks`, it is encrypted."""
         record = record | {"attempt": self.attempt}
         if masks:
+            with self._lock:
+                self._loose.pop(key, None)  # The record of a failed try.
             checkpoint._store({"step/" + key: {"masks": masks, "record": record}}, secret=True)
             return
         text = record.get("result", "")
@@ -178,7 +190,7 @@ class Journal:
             self._loose, self._loose_bytes, self._batch_bytes = {}, 0, 0
 
     def _add_loose(self, key: str, record: Record) -> None:
-        size = 200 + sum(
+        size = 250 + sum(
             len(str(record.get(each, ""))) for each in ("result", "outputs", "files", "produced")
         )
         self._loose[key] = record

@@ -29,6 +29,7 @@ _current: ContextVar[Call | None] = ContextVar("step", default=None)
 finished: ContextVar[list[str] | None] = ContextVar("finished", default=None)
 """Gets the names of the calls that run to their end."""
 unawaited: list[str] = []
+_errors: deque[BaseException] = deque(maxlen=20)
 _lock = _thread.allocate_lock()
 _journals: dict[int, Journal] = {}
 _secrets: set[str] = set()
@@ -68,6 +69,9 @@ class Call:
         self.key, self.record = self.journal.take(call, self._context)
         self.name = self.record["name"] if self.record else self.journal.new_name(options.name)
         self.started = time.time()
+        # The other items of a loop do not depend on the one that has failed.
+        self.follows = "" if options.name in self.journal.seen else self.journal.recovered
+        self.journal.seen.add(options.name)
         self.outputs: list[bytes] = []
         self.held: list[tuple[Any, str]] = []
 
@@ -99,7 +103,7 @@ class Call:
                     _step_log.report(self.name, "REUSED", self.started)
                     self.journal.reused += 1
                     self.journal.last_reused = self
-                    self._warn_of_reuse(record.get("globals", {}))
+                    self._warn_of_reuse(record)
                     return [result]
                 problem = f"its file {os.path.basename(lost)} is gone or has changed"
         _warn(
@@ -119,7 +123,20 @@ class Call:
         texts.update(each for each in self.given if isinstance(each, str))
         return any(map(_is_deletion, texts)) and "insert" not in str(texts).lower()
 
-    def _warn_of_reuse(self, then: dict[str, str]) -> None:
+    def _warn_of_reuse(self, record: dict[str, Any]) -> None:
+        if self.follows and self.journal.follows_failure(record):
+            _warn(
+                "step.outdated",
+                f"the step {self.options.name} is reused, although {self.follows} had failed before"
+                " it and has now succeeded; pass it that result, or set always=True",
+            )
+        if path := _effects.removed(*record.get("times", (0, 0))):
+            _warn(
+                "step.after-clean-up",
+                f"the step {self.options.name} is reused, but code outside steps has deleted"
+                f" {os.path.basename(path)}, which was written during it; delete that in a step",
+            )
+        then = record.get("globals", {})
         if name := self.journal.deleter:
             self.journal.deleter = ""
             _warn(
@@ -172,6 +189,9 @@ class Call:
         for token in self.tokens:
             token.var.reset(token)
         if error is not None:
+            _errors.append(error)
+            if isinstance(error, Exception) and not (self.record and "result" in self.record):
+                self._add({"raised": True, "failing": True, "times": self._times()}, [])
             self.journal.give_back(self.key, self._context())
             self._report("FAILED", f"{type(error).__name__}: {error}")
 
@@ -197,16 +217,24 @@ class Call:
             masks = masks or [self.key]
         if masks and len(json.dumps([masks, record])) > _SECRET_BYTES_MAX:
             record = {"problem": "its result has a secret, and is too large to be encrypted"}
+        self._add(record | {"due": self._is_due()}, masks)
+        earlier = self.record or {}
+        had_failed = earlier.get("raised") or earlier.get("is_false")
+        if had_failed and not _is_failure(result) and earlier["times"][1] < self.journal.failed_at:
+            self.journal.recovered, self.journal.failed_at = self.options.name, earlier["times"][1]
+        problem = "" if self.options.always else record.get("problem", "")
+        self._report("SUCCEEDED", problem and f"not recorded, because {problem}")
+
+    def _times(self) -> list[float]:
+        return [round(self.started, 3), round(time.time(), 3)]
+
+    def _add(self, record: dict[str, Any], masks: list[str]) -> None:
         try:
             if not (self.handled and self.options.undoes):
-                self.journal.add(
-                    self.key, record | {"name": self.name, "due": self._is_due()}, masks
-                )
+                self.journal.add(self.key, record | {"name": self.name}, masks)
         except checkpoint.CheckpointError as error:
             # No `except Exception` around the call may take this for a failure of the step.
             raise SystemExit(f"cannot record the step {self.name}: {error}") from None
-        problem = "" if self.options.always else record.get("problem", "")
-        self._report("SUCCEEDED", problem and f"not recorded, because {problem}")
 
     def _is_due(self) -> bool:
         """Whether a later attempt's main process is expected to make this call too."""
@@ -243,11 +271,24 @@ class Call:
             record["produced"] = produced
         if self.globals:
             record["globals"] = self.globals
-        if result is False:
+        record["times"] = self._times()
+        if _is_failure(result):
             record["is_false"] = True
         if self.outputs:
             record["outputs"] = b"".join(self.outputs).decode()
         return record
+
+
+def _is_failure(result: object) -> bool:
+    """Whether a step reports a failure as its result, instead of raising it."""
+    fields = result if isinstance(result, dict) else getattr(result, "__dict__", {})
+    codes = [fields.get(name) for name in ("returncode", "status_code")]
+    return (
+        result is False
+        or any(fields.get(name) is False for name in ("ok", "success"))
+        or (type(codes[0]) is int and codes[0] != 0)
+        or (type(codes[1]) is int and codes[1] >= 400)
+    )
 
 
 def _journal() -> Journal:
@@ -279,7 +320,7 @@ def failed(error: BaseException) -> None:
             f"signalbox: {journal.reused} steps were reused; `signalbox retry --task` runs them all",
             file=sys.stderr,
         )
-    if isinstance(error, Exception):
+    if isinstance(error, Exception) and not any(error is each for each in _errors):
         journal.mark_failed()
     causes: list[BaseException] = [error]
     for each in causes:
@@ -313,8 +354,12 @@ def ended(function: object) -> None:
                     f"steps were reused, but {' '.join(text.split())[:60]} is outside a step, so"
                     " it may have deleted their work; move it into one",
                 )
-    # A step that has not run at all has not repeated anything.
-    names = [x for x in (journal.unused() if journal else ()) if x.partition(".")[0] in _ran]
+    # A step that has not run at all has not repeated anything, unless it stood in for another.
+    names = [
+        each["name"]
+        for each in (journal.unused() if journal else ())
+        if each["name"].partition(".")[0] in _ran or (journal and journal.follows_failure(each))
+    ]
     if names:
         _warn(
             "step.other-calls",

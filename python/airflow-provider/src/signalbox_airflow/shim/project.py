@@ -22,8 +22,9 @@ _IGNORED_DIRECTORIES = {"__pycache__", _imported.XCOM_DIRECTORY}
 _AIRFLOW_FILES = ("airflow.cfg", "webserver_config.py", "logs/")
 # New files that no later run should need, including what dbt generates.
 _TEMPORARY = re.compile(
-    r"(?i)(?<![a-z])(te?mp|scratch|cache|lock|logs?)(?![a-z])|(^|/)(target|dbt_packages)/"
+    r"(?i)(?<![a-z])(te?mp|scratch)(?![a-z])|\.(lock|log)$|(^|/)(\.cache|target|dbt_packages)/"
 )
+_ADVICE = " Keep data outside the project, and temporary files in a directory tmp."
 _NAMES_SHOWN = 5
 _BACKEND = "AIRFLOW__SECRETS__BACKEND"
 _NAMED = "_project"
@@ -66,6 +67,18 @@ class Project:
     def mark(self) -> None:
         """Lists the files after the DAG has loaded, as the baseline for the task's changes."""
         self._before = self._listing()
+
+    def watch_retry(self) -> None:
+        """A task may keep its progress in a file that it deletes at its end."""
+
+        def observe(event: str, arguments: tuple[Any, ...]) -> None:
+            if event == "os.remove" and os.path.isfile(arguments[0]):
+                name = os.path.relpath(os.fsdecode(arguments[0]), self.root)
+                if not (name.startswith("..") or name in self._before or _TEMPORARY.search(name)):
+                    text = f"This retry has started without any {name} of the earlier attempts."
+                    warn("airflow.lost-change", text + _ADVICE)
+
+        sys.addaudithook(observe)
 
     def _configure(self) -> None:
         settings: Any = airflow.settings
@@ -195,7 +208,6 @@ class Project:
                 f" of the project. {readers} that."
             )
             if lost:
-                advice = " Keep data outside the project, and temporary files in a directory tmp."
-                warn("airflow.lost-change", text + advice)
+                warn("airflow.lost-change", text + _ADVICE)
             else:
                 print("INFO " + text)

@@ -72,6 +72,8 @@ class _Attempt:
         self._require_no_refusal()
         self.lookups.loading = False
         self._project.mark()
+        if self._number > 1 and command == "run":
+            self._project.watch_retry()
         self._run = dag_run.current(self._dag)
 
     def run(self, task_id: str) -> int:

@@ -221,7 +221,10 @@ class Tracer(Notation):
         if keys.get("container") and "artifacts" not in keys and has_files:
             keys["artifacts"] = _exchange.RESULTS
         result = self._add(task.function.__name__, keys, hint, task, arguments)
-        result._operands[0].passed = arguments
+        step = result._operands[0]
+        step.passed = {**arguments, **lists}
+        if lists and (unknown := _maps.unknown(task.function, step.passed, names)):
+            step.arguments.call["whole"] = unknown
         return result
 
     def add_loop(self, body: Any, keys: Mapping[str, Any], needs: set[str]) -> Step:

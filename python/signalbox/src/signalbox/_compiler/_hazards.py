@@ -89,19 +89,26 @@ def record(tracer: Tracer) -> None:
     last = dict.fromkeys(map(id, _parts(tracer.returned)), "the job's result")
     for step in reversed(steps if tracer.version > 1 else []):
         for name, value in step.passed.items():
-            later = last.get(id(value)) or ("the next iteration" if _outlives(value, step) else "")
+            later = last.get(id(value)) or last.get(id(_items(value)))
+            later = later or ("the next iteration" if _outlives(value, step) else "")
             is_beside = (
                 step.in_parallel and later in tracer.steps and tracer.steps[later].in_parallel
             )
             if later and _is_mutable(value) and not is_beside:
                 step.arguments.call.setdefault("shared", {})[name] = later
         for value in step.passed.values() or step.given.values():
-            last.update(dict.fromkeys(map(id, (value, *_parts(value))), step.name))
+            last.update(dict.fromkeys(map(id, (value, _items(value), *_parts(value))), step.name))
     able = [each for each in steps if each.keys.keys() & _KINDS_WITH_VARIABLES]
     certain = [each for each in able if not each.may_skip and not each.loop and not each.mapped]
     for step in (certain[:1] or able) if tracer.hazards else ():
         lines = "\n".join(f"{code}: {text}" for code, text in tracer.hazards.items())
         step.keys["env"] = {**step.keys.get("env", {}), _VARIABLE: lines.replace("$", "")}
+
+
+def _items(value: Any) -> object:
+    """The list of which a loop's variable is an item. Any other value is returned itself."""
+    is_item = isinstance(value, Value) and value._tag == "variable"
+    return getattr(value._operands[0], "items", value) if is_item else value
 
 
 def _outlives(value: object, step: Step) -> bool:

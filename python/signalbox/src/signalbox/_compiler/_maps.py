@@ -62,6 +62,13 @@ def mapped_arguments(function: Callable[..., Any], arguments: Mapping[str, Any])
     return certain or possible
 
 
+def unknown(function: Any, arguments: Mapping[str, Any], mapped: list[str]) -> list[str]:
+    """The arguments that each call gets whole, only because nothing says that they are lists."""
+    others = arguments.keys() - {*mapped, *hints(function)}
+    values = {name: arguments[name] for name in others if isinstance(arguments[name], Value)}
+    return sorted(name for name, each in values.items() if is_list(each._hint) is None)
+
+
 def loop(
     tracer: Tracer, task: Task[..., Any], lists: Mapping[str, Any]
 ) -> tuple[Any, dict[str, Any]]:

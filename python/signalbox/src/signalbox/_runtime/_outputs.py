@@ -145,6 +145,12 @@ class Watch:
             name: (other, _variables.state(arguments.get(name)))
             for name, other in call.get("shared", {}).items()
         }
+        for name in (x for x in call.get("whole", ()) if isinstance(arguments.get(x), list)):
+            warn(
+                "python.unmapped-list",
+                f"each call of the map gets the whole list {name}. Annotate its producer's result"
+                " as a list to map over it, or else this parameter",
+            )
         self.files = files
         self.arguments = arguments
         found = list(arguments.values())

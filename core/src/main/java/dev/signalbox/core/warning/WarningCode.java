@@ -80,6 +80,7 @@ public enum WarningCode {
   PYTHON_PASSED_AS_PATH("python.passed-as-path", "a function's text is too long for an output, so tasks that are not Python functions get a file's path", "read that JSON file, or write the text to a file in `artifacts`"),
   PYTHON_SHARED_FILE("python.shared-file", "a Python task has written a file in its own directory that another task names", "return its `Path`, or list it in `artifacts`"),
   PYTHON_SHARED_VARIABLE("python.shared-variable", "a Python task has changed a global or environment variable that another task reads", "return the value, or use [steps](../guides/steps.md)"),
+  PYTHON_UNMAPPED_LIST("python.unmapped-list", "each call of a `map` gets a whole list, because no annotation says whether to map over it", "annotate the result as a list, or the parameter as one"),
   RELEASE_CHANGED_RESULT("release.changed-result", "an earlier release would have given the job another result", "check the result, and set [`rules`](../operations/upgrade.md#jobs-keep-their-rules)"),
   RELEASE_KEPT_RESULT("release.kept-result", "the job keeps the behaviour of an earlier release, and that has affected this run", "check the result, and set [`rules`](../operations/upgrade.md#jobs-keep-their-rules)"),
   REPLICA_MISSED_ROWS("replica.missed-rows", "rows had changed without their cursor, so the replica was wrong until this run", "[repair](../guides/replication.md#verification) the models that read it, and set `verify`"),
@@ -109,6 +110,7 @@ public enum WarningCode {
   STEP_AFTER_CLEAN_UP("step.after-clean-up", "[steps](../guides/steps.md#clean-up) are reused, although other code may have deleted their work", "check the result; do that in a step, and set its `undoes`"),
   STEP_OTHER_CALLS("step.other-calls", "an attempt has not made some calls of [steps](../guides/steps.md#what-is-reused) that an earlier one had finished, so it may have repeated their work with other arguments", "check for duplicates; read the clock and other changing inputs in a step"),
   STEP_OTHER_GLOBALS("step.other-globals", "a [step](../guides/steps.md#what-is-reused) is reused, although a global that it names had another value in the recorded call", "check the result; pass the value as an argument, or list it in `ignore`"),
+  STEP_OUTDATED("step.outdated", "a [step](../guides/steps.md#what-is-reused) is reused, although one that had failed before it has now succeeded", "check the result; pass it the other step's result, or set `always=True`"),
   STEP_REPEATED("step.repeated", "a [step](../guides/steps.md) has run again, although an earlier attempt had done its work or a part of it", "correct what the message names, or set `always=True` if the step may repeat"),
   SYNC_HELD_BACK("sync.held-back", "a git sync has not applied some imported DAGs", "remove the reasons that the message names"),
   SYNC_MISSING_FILES("sync.missing-files", "a git sync has left out a submodule, a linked directory, or the content of a file in Git LFS or git-crypt", "commit the files themselves, or exclude them");
