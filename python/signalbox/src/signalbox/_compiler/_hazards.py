@@ -105,10 +105,11 @@ def record(tracer: Tracer) -> None:
         step.keys["env"] = {**step.keys.get("env", {}), _VARIABLE: lines.replace("$", "")}
 
 
-def _items(value: Any) -> object:
+def _items(value: object) -> object:
     """The list of which a loop's variable is an item. Any other value is returned itself."""
-    is_item = isinstance(value, Value) and value._tag == "variable"
-    return getattr(value._operands[0], "items", value) if is_item else value
+    if isinstance(value, Value) and value._tag == "variable":
+        return getattr(value._operands[0], "items", value)
+    return value
 
 
 def _outlives(value: object, step: Step) -> bool:
