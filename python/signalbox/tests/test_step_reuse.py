@@ -225,7 +225,22 @@ def tolerated(n):
         return False
     return True
 
-@flow(retries={"count": 1, "delay": "0s"})
+def wrapped():
+    try:
+        fill()
+    except ConnectionError as error:
+        raise RuntimeError("no data") from error
+
+@step
+async def slow(): await asyncio.sleep(60 if task.info().attempt == 1 else 0)
+
+def in_time():
+    try:
+        asyncio.run(asyncio.wait_for(slow(), 0.1 if task.info().attempt == 1 else None))
+    except TimeoutError:
+        fallback()
+
+@flow(retries={"count": 2, "delay": "0s"})
 def diverging():
 """
 
@@ -235,6 +250,10 @@ def diverging():
     ("assert all([tolerated(n) for n in (1, 2, 3)]); publish()", None),
     ("tolerated(2) or fallback(); crash('end')", "their work may be repeated: fallback"),
     ("exists() or (create(), fill()); assert (HERE / 'witness').exists()", None),
+    ("tolerated(2) or fallback(); crash('first'); crash('second')", "their work may be repeated: fallback"),
+    ("in_time(); crash('end')", "their work may be repeated: fallback"),
+    ("exists() or (create(), wrapped()); assert (HERE / 'witness').exists()", None),
+    ("exists() or create(); outage()", "exists runs again, because it has returned False"),
     ("assert send()['success']", None),
     ("shutil.rmtree(HERE / 'parts', True); os.mkdir(HERE / 'parts'); write(); crash('end')", "has deleted one"),
 ])

@@ -7,7 +7,7 @@ import os
 import sys
 import time
 import types
-from contextvars import ContextVar, copy_context
+from contextvars import ContextVar
 
 from signalbox import _digest
 from signalbox._runtime import _variables
@@ -136,11 +136,18 @@ def context(function: Any, ignored: Collection[str]) -> object:
     owners = [x for x in values if isinstance(x, (type, types.ModuleType)) and _variables.is_own(x)]
     values += (vars(owner).get(name) for owner in owners for name in names)
     state = _variables.state(values, _variables.ITEMS_MAX)
-    return dict(os.environ), os.getcwd(), _context_variables(), state
+    return dict(os.environ), os.getcwd(), _context_values(function), state
 
 
-def _context_variables() -> dict[object, object]:
-    return {k: v for k, v in copy_context().items() if isinstance(v, (str, int)) and v}
+@functools.lru_cache(maxsize=1000)
+def _context_variables(function: Any) -> list[ContextVar[object]]:
+    """Those of the project. A library's, such as a logger's fields, do not affect the data."""
+    values = (x for module in _variables.modules(function) for x in list(vars(module).values()))
+    return [each for each in values if isinstance(each, ContextVar)]
+
+
+def _context_values(function: Any) -> object:
+    return [_variables.state(each.get(None), 100) for each in _context_variables(function)]
 
 
 class Effects:
@@ -154,7 +161,7 @@ class Effects:
         self._slow: set[str] = set()
         self._before = {x: self._global(x) for x in self._names if x not in ignored}
         self._environment = dict(os.environ._data)  # type: ignore[attr-defined]
-        self._context, self._modules = _context_variables(), len(sys.modules)
+        self._context, self._modules = _context_values(function), len(sys.modules)
         self._directory, self._decimals = os.getcwd(), _variables.decimals()
         self._entries = _variables.listing(_digest.HOME)
         self._paths: set[str] = set()
@@ -194,7 +201,7 @@ class Effects:
             return "it changes os.environ"
         if os.getcwd() != self._directory:
             return "it changes the working directory"
-        if _context_variables() != self._context:
+        if _context_values(self._function) != self._context:
             return "it sets a context variable"
         if _variables.decimals() != self._decimals:
             return "it changes the decimal context"

@@ -44,7 +44,7 @@ class Journal:
         self.seen: set[str] = set()
         """The steps that this attempt has called."""
         self.recovered = ""
-        """The first step of this attempt that has succeeded after failing in an earlier one."""
+        """The first step so far that has succeeded after failing in an earlier attempt."""
         self.failed_at = float("inf")
         """When that step had failed. What was recorded later may depend on its failure."""
         self.deleter = ""
@@ -145,6 +145,10 @@ class Journal:
             names = [x for x in checkpoint._ask("checkpoints") if x.startswith(_PREFIXES)]
             checkpoint._store(dict.fromkeys(names))
             self._records, self._loose, self._loose_bytes, self._batch_bytes = {}, {}, 0, 0
+
+    def note_recovery(self, name: str, record: Record) -> None:
+        if record.get("failed_at", self.failed_at) < self.failed_at:
+            self.recovered, self.failed_at = name, record["failed_at"]
 
     def follows_failure(self, record: Record) -> bool:
         return bool(record.get("times", [0])[0] >= self.failed_at)

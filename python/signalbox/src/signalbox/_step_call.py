@@ -83,9 +83,11 @@ class Call:
         record = self.record
         if not record or self.options.always or record.get("failing"):
             return []
-        if record.get("is_false") and self.journal.has_failed():
-            return []
         problem = record.get("problem")
+        if record.get("is_false") and self.journal.has_failed():
+            if record["is_false"] != "bare":
+                return []
+            problem = "it has returned False, and the flow has then raised an exception"
         if not problem:
             try:
                 data = binascii.a2b_base64(self.journal.result(self.key, record))
@@ -104,6 +106,7 @@ class Call:
                     self.journal.reused += 1
                     self.journal.last_reused = self
                     self._warn_of_reuse(record)
+                    self.journal.note_recovery(self.options.name, record)
                     return [result]
                 problem = f"its file {os.path.basename(lost)} is gone or has changed"
         _warn(
@@ -190,7 +193,9 @@ class Call:
             token.var.reset(token)
         if error is not None:
             _errors.append(error)
-            if isinstance(error, Exception) and not (self.record and "result" in self.record):
+            # asyncio cancels a call that has timed out.
+            may_be_caught = isinstance(error, Exception) or type(error).__name__ == "CancelledError"
+            if may_be_caught and not (self.record and "result" in self.record):
                 self._add({"raised": True, "failing": True, "times": self._times()}, [])
             self.journal.give_back(self.key, self._context())
             self._report("FAILED", f"{type(error).__name__}: {error}")
@@ -217,11 +222,11 @@ class Call:
             masks = masks or [self.key]
         if masks and len(json.dumps([masks, record])) > _SECRET_BYTES_MAX:
             record = {"problem": "its result has a secret, and is too large to be encrypted"}
-        self._add(record | {"due": self._is_due()}, masks)
         earlier = self.record or {}
-        had_failed = earlier.get("raised") or earlier.get("is_false")
-        if had_failed and not _is_failure(result) and earlier["times"][1] < self.journal.failed_at:
-            self.journal.recovered, self.journal.failed_at = self.options.name, earlier["times"][1]
+        if (earlier.get("raised") or earlier.get("is_false")) and not _is_failure(result):
+            record["failed_at"] = earlier["times"][1]
+        self._add(record | {"due": self._is_due()}, masks)
+        self.journal.note_recovery(self.options.name, record)
         problem = "" if self.options.always else record.get("problem", "")
         self._report("SUCCEEDED", problem and f"not recorded, because {problem}")
 
@@ -273,7 +278,8 @@ class Call:
             record["globals"] = self.globals
         record["times"] = self._times()
         if _is_failure(result):
-            record["is_false"] = True
+            # False may be ordinary data, unlike the other forms.
+            record["is_false"] = "bare" if result is False else True
         if self.outputs:
             record["outputs"] = b"".join(self.outputs).decode()
         return record
@@ -320,11 +326,11 @@ def failed(error: BaseException) -> None:
             f"signalbox: {journal.reused} steps were reused; `signalbox retry --task` runs them all",
             file=sys.stderr,
         )
-    if isinstance(error, Exception) and not any(error is each for each in _errors):
-        journal.mark_failed()
     causes: list[BaseException] = [error]
     for each in causes:
         causes += (x for x in (each.__cause__, each.__context__) if x and x not in causes)
+    if isinstance(error, Exception) and not any(x is each for x in causes for each in _errors):
+        journal.mark_failed()
     for handled, key, name, may_undo in list(_handlers):
         if any(handled is each for each in causes):
             journal.add(key, {"name": name, "failing": True, "may_undo": may_undo}, [])
