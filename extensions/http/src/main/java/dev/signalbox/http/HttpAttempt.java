@@ -3,6 +3,8 @@ package dev.signalbox.http;
 import dev.signalbox.core.access.Connection;
 import dev.signalbox.core.job.FileKind;
 import dev.signalbox.core.text.JsonArray;
+import dev.signalbox.core.text.Quoting;
+import dev.signalbox.core.warning.WarningCode;
 import dev.signalbox.spi.connection.DirectoryStore;
 import dev.signalbox.spi.connection.FileStore;
 import dev.signalbox.spi.net.CallFailure;
@@ -139,7 +141,11 @@ final class HttpAttempt {
   }
 
   private void readFields(JsonBody body) throws IOException {
-    responses.checkError(body, false);
+    boolean lacksOutput =
+        context.map(HttpTask.OUTPUTS).values().stream()
+            .anyMatch(
+                path -> !path.startsWith(HEADER) && !JsonBody.isOptional(path) && !body.has(path));
+    responses.checkError(body, lacksOutput);
     setOutputs(_ -> Optional.of(body));
   }
 
@@ -213,10 +219,22 @@ final class HttpAttempt {
         json = values.isEmpty() ? json : JsonArray.quoted(String.join(", ", values));
       } else {
         JsonBody body = bodies.apply(path).orElse(null);
-        json =
-            (body == null || (optional && !body.has(path))) ? json : body.require(path).toString();
+        json = (body == null || (optional && !body.has(path))) ? json : required(body, path);
       }
       context.set(output.getKey(), json);
     }
+  }
+
+  private String required(JsonBody body, String path) throws IOException {
+    if (body.at(path).isMissingNode()) {
+      throw body.lacks(path);
+    }
+    if (!body.has(path)) {
+      context.note(
+          WarningCode.HTTP_NULL_FIELD.prefix()
+              + "%s is null, because a field above it is; end it with ? to allow that."
+                  .formatted(Quoting.quote(path)));
+    }
+    return body.at(path).toString();
   }
 }

@@ -101,7 +101,7 @@ public final class HttpTask implements TaskType {
   static final Setting LOG =
       Setting.flag(
           "log",
-          "Whether to log a response that is not saved or read. By default, only text of up to 64 KiB is logged.");
+          "Whether to log a response that is not saved or read. In a loop, the default is to log only text of up to 64 KiB.");
   static final Setting PAGES =
       new Setting("pages", Form.MAP, "How to find the [next page](../guides/http.md#pages).")
           .mustBe("one of " + Paging.KEYS.replace("|", ", "), name -> name.matches(Paging.KEYS));

@@ -114,19 +114,8 @@ record JsonBody(JsonNode root, int bytes) {
     return path.replaceAll("\\[(-?\\d+)]", ".$1").replaceFirst("^\\$?(\\.|$)", "");
   }
 
-  JsonNode require(String path) throws IOException {
-    if (!has(path)) {
-      throw lacks(path);
-    }
-    return at(path);
-  }
-
   IOException lacks(String path) {
-    return new IOException(
-        "the response has no field "
-            + Quoting.quote(path)
-            + (at(path).isNull() ? ", because a field above it is null; " : "; ")
-            + shape());
+    return new IOException("the response has no field " + Quoting.quote(path) + "; " + shape());
   }
 
   /** The paths of all fields outside lists. */

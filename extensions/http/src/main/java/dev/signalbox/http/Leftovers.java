@@ -136,6 +136,14 @@ final class Leftovers {
                 path -> "the list has more items, as the field " + Quoting.quote(path) + " says");
   }
 
+  /** Whether the page has one of the usual fields, and it says that no page follows. */
+  boolean isLast(JsonBody body) {
+    return find(body, MORE, value -> value.isBoolean() && !value.booleanValue())
+        .or(() -> find(body, DONE, JsonNode::booleanValue))
+        .or(() -> find(body, NEXT, JsonNode::isNull))
+        .isPresent();
+  }
+
   /** The field that has ended the list may mean the opposite, such as {@code isLast}. */
   void endBy(JsonBody body, String field) {
     if (matches(DONE, field)) {

@@ -12,6 +12,7 @@ import java.io.InputStream;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -47,7 +48,9 @@ final class Pages {
   private @Nullable JsonBody last;
   private @Nullable JsonBody lastFilled;
   private boolean promisesMore;
-  private boolean endsAtWebPage;
+  private boolean endsAtNotFound;
+  private int longest;
+  private boolean isShort;
   private int pages;
 
   Pages(TaskContext context, Api api, Responses responses, Paging paging) {
@@ -109,14 +112,14 @@ final class Pages {
               + ", or its pages overlap, so items may be missing or doubled; page by a cursor, sort by id, or name the fields that identify an item in \"key\".");
       return;
     }
-    if (endsAtWebPage && reached.filter(leftovers::isReached).isEmpty()) {
-      context.note(
-          WarningCode.HTTP_MORE_PAGES.prefix()
-              + "the list has ended with a 404 in HTML, which may be a gateway's; if the service ends so, set \"allow-status: 404\".");
-      return;
-    }
     Optional<String> problem =
         leftovers.problem(reached, paging.skipped().isPresent() ? pages : Integer.MAX_VALUE);
+    if (problem.isEmpty() && endsAtNotFound && !showsEnd(reached)) {
+      context.note(
+          WarningCode.HTTP_MORE_PAGES.prefix()
+              + "the list has ended with a 404, which may be a gateway's; if the service ends so, set \"allow-status: 404\".");
+      return;
+    }
     (problem.isEmpty() && !leftovers.hasTotalOf(file.distinct()) ? pageZero() : problem)
         .ifPresent(
             text ->
@@ -127,6 +130,14 @@ final class Pages {
                             ? "; if pages count from 0, set %s to 0 in the request, and otherwise to 1."
                                 .formatted(paging.counter())
                             : "; check \"pages\", or set \"partial: true\".")));
+  }
+
+  /** Whether the pages themselves show that the last of them ends the list. */
+  private boolean showsEnd(Optional<Long> reached) {
+    return isShort
+        || reached.filter(leftovers::isReached).isPresent()
+        || leftovers.pageCount().filter(count -> pages >= count).isPresent()
+        || leftovers.isLast(Objects.requireNonNull(last));
   }
 
   /**
@@ -149,6 +160,15 @@ final class Pages {
     }
     JsonBody body = page.body();
     JsonNode list = listOf(page);
+    if (paging.mayHaveEnded() && startsLikeFirst(list)) {
+      pages--;
+      return false;
+    }
+    if (page.response().statusCode() == 202 && list.isEmpty()) {
+      warnOfMore("the status 202 says that the list is not ready; poll in an earlier task");
+    }
+    isShort = list.size() < longest;
+    longest = Math.max(longest, list.size());
     long limit = paging.has("at-most") ? Long.parseLong(paging.option("at-most")) : PAGES_MAX;
     // The empty page that ends a list does not count.
     if (pages > limit + (list.isEmpty() ? 1 : 0)) {
@@ -195,15 +215,37 @@ final class Pages {
     if (scrolls && page.repeated()) {
       throw new PositionLost("the response for page " + pages + " was lost");
     }
+    if (paging.mayHaveEnded() && seen.contains(hash(paging.request()))) {
+      end(body, list.size(), total);
+      return false;
+    }
     if (!scrolls && seen.contains(hash(paging.request()))) {
       throw repeated();
     }
     // A scroll id never ends, and may change with each page.
+    if (list.isEmpty() && scrolls && promisesMore) {
+      warnOfMore("an empty page says that there is more, but has the same cursor");
+      return false;
+    }
     if (list.isEmpty() && (scrolls || (paging.has("url") && !promisesMore))) {
       leftovers.endAt(body, false);
       return false;
     }
     return true;
+  }
+
+  private void warnOfMore(String text) {
+    if (!context.flag(HttpTask.PARTIAL)) {
+      context.note(WarningCode.HTTP_MORE_PAGES.prefix() + text + ".");
+    }
+  }
+
+  /** An item's other fields, such as a signed URL, may differ in each response. */
+  private boolean startsLikeFirst(JsonNode list) {
+    JsonNode item = Objects.requireNonNull(first).at(JsonBody.path(items)).path(0);
+    return item.hasNonNull("id")
+        ? item.path("id").equals(list.path(0).path("id"))
+        : item.equals(list.path(0));
   }
 
   private static IOException repeated() {
@@ -236,12 +278,13 @@ final class Pages {
         throw new PositionLost("the response for page " + pages + " was lost");
       }
       int status = response.statusCode();
-      boolean ends = responses.allows(status) || (status == 404 && !paging.counter().isEmpty());
+      boolean ends =
+          responses.allows(status)
+              || (status == 404 && !paging.counter().isEmpty())
+              || (paging.mayHaveEnded() && List.of(400, 404, 422).contains(status));
       if (status / 100 != 2 && ends && pages > 1 && !promisesMore) {
         response.body().close();
-        endsAtWebPage =
-            !responses.allows(status)
-                && response.headers().firstValue("Content-Type").orElse("").contains("html");
+        endsAtNotFound = !responses.allows(status) && !paging.mayHaveEnded();
         context
             .log()
             .println("Page " + pages-- + " has the status " + status + ", which ends the list.");
@@ -344,17 +387,7 @@ final class Pages {
       return Optional.of("page 0 has items that were not read")
           .filter(_ -> response.statusCode() / 100 == 2 && list.isArray() && !list.isEmpty())
           .filter(_ -> !seen.contains(hash(list.toString())))
-          // An item's other fields, such as a signed URL, may differ in each response.
-          .filter(
-              _ ->
-                  !list.path(0).hasNonNull("id")
-                      || !list.path(0)
-                          .path("id")
-                          .equals(
-                              Objects.requireNonNull(first)
-                                  .at(JsonBody.path(items))
-                                  .path(0)
-                                  .path("id")));
+          .filter(_ -> !startsLikeFirst(list));
     } catch (IOException e) {
       context.log().println("The service has no page 0: " + CallFailure.reason(e));
       return Optional.empty();

@@ -39,6 +39,7 @@ final class Paging {
   private URI url;
   private long position;
   private boolean continues;
+  private boolean mayHaveEnded;
 
   Paging(TaskContext context, Api api, Api.Call first, URI url) throws IOException {
     options = context.map(HttpTask.PAGES);
@@ -134,6 +135,11 @@ final class Paging {
     return assumesStart;
   }
 
+  /** Some services end with the cursor 0, and others start with it. Only its page can tell. */
+  boolean mayHaveEnded() {
+    return mayHaveEnded;
+  }
+
   /** How many items precede the first page; empty if unknown. */
   Optional<Long> skipped() {
     return has("page") ? Optional.of(0L).filter(_ -> start <= 1) : Optional.of(start);
@@ -218,8 +224,8 @@ final class Paging {
         : (next.isNull() || next.isBoolean() || next.asText().isEmpty())) {
       return false;
     }
-    // Some services end with the cursor 0, but an item's own id can be 0 too.
-    if (!expected && next.asText().equals("0") && !JsonBody.dotted(field()).contains("-1.")) {
+    mayHaveEnded = !expected && next.asText().equals("0");
+    if (mayHaveEnded && has("link")) {
       return false;
     }
     if (has("link")) {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.job.FanOut;
 import dev.signalbox.core.text.JsonArray;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.core.warning.WarningCode;
@@ -103,19 +104,26 @@ final class Responses {
       String text = new String(start, UTF_8);
       boolean binary =
           text.indexOf('\0') >= 0 || (text.indexOf('\uFFFD') >= 0 && !isText(response));
-      boolean shown =
-          decided ? context.flag(HttpTask.LOG) : (!binary && start.length <= LOGGED_BYTES_MAX);
+      boolean plain = !binary && start.length <= LOGGED_BYTES_MAX;
+      // A caller may redirect the task's output to a file.
+      boolean mayBeResult = hasSucceeded() && !context.variables().containsKey(FanOut.VARIABLE);
+      boolean shown = decided ? context.flag(HttpTask.LOG) : (plain || mayBeResult);
       OutputStream out = shown ? context.log() : OutputStream.nullOutputStream();
       out.write(start);
       long bytes = start.length + body.transferTo(out);
       context.set(HttpTask.BYTES, bytes);
-      if (!shown && !decided) {
+      String type = response.headers().firstValue("Content-Type").orElse("no type");
+      if (shown && !decided && !plain) {
+        context.warn(
+            WarningCode.HTTP_LONG_RESPONSE.prefix()
+                + "the response (%s, %d bytes) is only in the log; set \"save\" or \"log\"."
+                    .formatted(type, bytes));
+      } else if (!shown && !decided) {
         context.log().print(binary ? "" : excerpt(text) + "\n");
         context.note(
             (binary || status / 100 != 2 ? "The" : WarningCode.HTTP_LONG_RESPONSE.prefix() + "the")
                 + " response (%s, %d bytes) is not logged; set \"save\" or \"log\"."
-                    .formatted(
-                        response.headers().firstValue("Content-Type").orElse("no type"), bytes));
+                    .formatted(type, bytes));
       }
       if (status / 100 == 2) {
         checkError(text, response);

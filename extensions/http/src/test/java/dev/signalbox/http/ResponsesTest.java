@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.signalbox.core.access.Connection;
+import dev.signalbox.core.job.FanOut;
 import dev.signalbox.spi.task.TaskContext;
 import dev.signalbox.spi.task.TaskProgram;
 import java.io.ByteArrayOutputStream;
@@ -35,6 +36,7 @@ class ResponsesTest {
   private final List<String> requests = new CopyOnWriteArrayList<>();
   private final ByteArrayOutputStream log = new ByteArrayOutputStream();
   private final Map<String, String> options = new TreeMap<>();
+  private final Map<String, String> variables = new TreeMap<>();
   private final HttpServer service =
       HttpServer.create(
           new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0, "/", this::respond);
@@ -69,8 +71,12 @@ class ResponsesTest {
                   ? "text/html"
                   : reply.startsWith("PNG") ? "image/png" : "application/json; charset=iso-8859-1");
       exchange.sendResponseHeaders(
-          reply.matches("\\d{3}") ? Integer.parseInt(reply) : reply.equals("HTML") ? 404 : 200, 0);
-      exchange.getResponseBody().write(reply.replace('\'', '"').getBytes(ISO_8859_1));
+          reply.matches("\\d{3}")
+              ? Integer.parseInt(reply)
+              : Map.of("HTML", 404, "ACCEPTED", 202).getOrDefault(reply, 200),
+          0);
+      String body = reply.replace("ACCEPTED", "{'d': []}").replace('\'', '"');
+      exchange.getResponseBody().write(body.getBytes(ISO_8859_1));
     }
   }
 
@@ -81,6 +87,8 @@ class ResponsesTest {
       all.put(pair.split("=", 2)[0], pair.split("=", 2)[1]);
     }
     Path outputs = Files.writeString(directory.resolve("outputs"), "");
+    variables.put(TaskContext.OUTPUTS_VARIABLE, outputs.toString());
+    variables.put(TaskContext.MERGE_KEYS_VARIABLE, "[\"id\"]");
     TaskProgram.run(
         "http",
         new TaskContext(
@@ -88,11 +96,7 @@ class ResponsesTest {
             List.of(new Connection("api", "http", options).with("url", origin)),
             directory,
             new PrintStream(log, true, UTF_8),
-            Map.of(
-                TaskContext.OUTPUTS_VARIABLE,
-                outputs.toString(),
-                TaskContext.MERGE_KEYS_VARIABLE,
-                "[\"id\"]")));
+            variables));
     return Files.readString(outputs);
   }
 
@@ -115,18 +119,31 @@ class ResponsesTest {
     pages.cursor=c pages.param=c | {'d': [1], 'c': 1}; {'d': [2; {'d': [3], 'c': 1}; {'d': [1], 'c': 1}; {'d': [2], 'c': 1}; {'d': [3]} | [1,2,3] | ``
     pages.cursor=c pages.param=c | {'d': [1], 'c': 1, 'total': 3}; {'d': [2], 'total': 3} | [1,2]   | total of 3
     pages.cursor=c pages.param=c | {'d': [1], 'c': 1, 'total': 3}; {'d': [2], 'total': 2} | [1,2]   | ``
-    pages.page=p                 | {'d': [1]}; 404; {'d': [0]}                            | [1]     | page 0 has items
+    pages.page=p allow-status.0=404 | {'d': [1]}; 404; {'d': [0]}                         | [1]     | page 0 has items
     pages.page=p                 | {'d': [1]}; {'d': []}; {'d': [1]}                      | [1]     | ``
-    pages.page=p query.p=1       | {'d': [1]}; 404; {'d': [0]}                            | [1]     | ``
+    pages.page=p query.p=1 allow-status.0=404 | {'d': [1]}; 404; {'d': [0]}               | [1]     | ``
+    pages.page=p query.p=1       | {'d': [1]}; 404                                        | [1]     | gateway
+    pages.offset=o               | {'d': [1, 2]}; {'d': [3, 4]}; 404                      | [1,2,3,4] | gateway
+    pages.offset=o               | {'d': [1, 2]}; {'d': [3]}; 404                         | [1,2,3] | ``
+    pages.offset=o               | {'d': [1], 'total': 1}; 404                            | [1]     | ``
+    pages.offset=o               | {'d': [1], 'has_more': false}; 404                     | [1]     | ``
+    pages.offset=o               | {'d': [1], 'next': null}; 404                          | [1]     | ``
+    pages.page=p query.p=1       | {'d': [1], 'total_pages': 1}; 404                      | [1]     | ``
+    pages.cursor=c pages.param=c | {'d': [0], 'c': 0}; {'d': [1], 'c': 1}; {'d': [2]}     | [0,1,2] | ``
+    pages.cursor=c pages.param=c | {'d': [1], 'c': 0}; {'d': [1], 'c': 0}                 | [1]     | ``
+    pages.cursor=c pages.param=c | {'d': [1], 'c': 0}; {'d': [], 'c': 0}                  | [1]     | ``
+    pages.cursor=c pages.param=c | {'d': [{'id': 1}], 'c': 5}; {'d': [{'id': 2}], 'c': 0}; {'d': [{'id': 1, 's': 2}], 'c': 5} | [{"id":1},{"id":2}] | ``
+    pages.cursor=c pages.param=c pages.more=m | {'d': [1], 'c': 1, 'm': true}; {'d': [], 'c': 1, 'm': true} | [1] | says that there is more
+    ``                           | ACCEPTED                                               | []      | 202
     pages.page=p pages.at-most=1 | {'d': [1]}; {'d': []}                                  | [1]     | ``
     pages.offset=o               | {'d': [1, 2], 'count': 2}; {'d': [3], 'count': 1}      | [1,2,3] | ``
-    pages.page=p                 | {'d': [{'id': 1, 's': 1}]}; 404; {'d': [{'id': 1, 's': 2}]} | [{"id":1,"s":1}] | ``
+    pages.page=p                 | {'d': [{'id': 1, 's': 1}]}; {'d': []}; {'d': [{'id': 1, 's': 2}]} | [{"id":1,"s":1}] | ``
     ``                           | {'id': 7, 'total': 4200, 'd': [1]}                     | [1]     | ``
     pages.offset=o query.o=2     | {'d': [3], 'total': 3}; {'d': []}                      | [3]     | ``
     pages.offset=o pages.total=none | {'d': [1], 'total': 4999}; {'d': []}                | [1]     | ``
     pages.cursor=c pages.param=c | {'d': [{'id': 1}], 'c': 1}; {'d': [{'id': 1, 'v': 2}]} | [{"id":1,"v":2}] | came again
     pages.cursor=c pages.param=c key.0=id | {'d': [{'id': 1}], 'c': 1}; {'d': [{'id': 1, 'v': 2}]} | [{"id":1,"v":2}] | ``
-    pages.offset=o key.0=id      | {'d': [{'id': 1}]}; {'d': [{'id': 1, 'v': 2}]}; 404; {'d': [{'id': 2}]}; {'d': [{'id': 1}]} | [{"id":2},{"id":1}] | ``
+    pages.offset=o key.0=id      | {'d': [{'id': 1}]}; {'d': [{'id': 1, 'v': 2}]}; 404; {'d': [{'id': 2}]}; {'d': [{'id': 1}]}; {'d': []} | [{"id":2},{"id":1}] | ``
     pages.offset=o               | {'d': [0], 'total': 3}; {'d': [2], 'total': 2}; 404; {'d': [1], 'total': 2}; {'d': [2], 'total': 2} | [1,2] | ``
     pages.offset=o               | {'d': [0], 'total': 4}; {'d': [2], 'total': 3}; 404; {'d': [1], 'total': 3}; {'d': [3], 'total': 2} | [1,3] | has changed
     pages.offset=o               | {'d': [{'id': 2}], 'total': 2}; {'d': [{'id': 2}, {'id': 1}], 'total': 3} | [{"id":2},{"id":1}] | ``
@@ -166,7 +183,7 @@ class ResponsesTest {
       quoteCharacter = '`',
       textBlock =
           """
-    outputs.id=data.order.id                  | {'data': null}                                | above it is null
+    outputs.id=data.order.id                  | {'data': null, 'errors': [{'message': 'denied'}]} | denied
     outputs.id=header:Location                | {}                                            | no header:Location
     error=errors                              | {'errors': [{'message': 'denied'}]}           | denied
     error=error save=a.json                   | {'ok': false, 'error': 'denied'}              | denied
@@ -197,6 +214,12 @@ class ResponsesTest {
   }
 
   @Test
+  void aRequiredFieldBelowANullIsNullWithAWarning() throws Exception {
+    replies.add("{'manager': null}");
+    assertThat(run("outputs.boss=manager.id")).contains("boss:=null", "http.null-field");
+  }
+
+  @Test
   void filesAndListsAreSent() throws Exception {
     replies.add("{}");
     Files.writeString(directory.resolve("a\".csv"), "id\r\n1\n");
@@ -211,7 +234,19 @@ class ResponsesTest {
   }
 
   @Test
-  void binaryAndLongResponsesStayOutOfTheLog() throws Exception {
+  void aBinaryOrLongResponseIsPrintedWholeWithAWarning() throws Exception {
+    String text = "word ".repeat(20_000) + "end";
+    for (String reply : List.of("PNG\u0089\u00ff", text)) {
+      replies.add(reply);
+      log.reset();
+      assertThat(run("")).contains("http.long-response");
+      assertThat(log.toString(ISO_8859_1)).isEqualTo(reply);
+    }
+  }
+
+  @Test
+  void binaryAndLongResponsesOfALoopStayOutOfTheLog() throws Exception {
+    variables.put(FanOut.VARIABLE, "north");
     String text = "word ".repeat(20_000) + "end";
     replies.addAll(List.of("PNG\u0089\u00ff", text, text, text));
     assertThat(run("")).contains("bytes:=5").doesNotContain("warning");

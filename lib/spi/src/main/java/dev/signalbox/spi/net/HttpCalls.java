@@ -240,8 +240,10 @@ public final class HttpCalls implements AutoCloseable {
   static Optional<Duration> untilReset(HttpHeaders headers, int status, Instant now) {
     for (String prefix : List.of("X-RateLimit-", "X-Rate-Limit-", "RateLimit-")) {
       String reset = headers.firstValue(prefix + "Reset").orElse("");
-      boolean used = headers.firstValue(prefix + "Remaining").equals(Optional.of("0"));
-      if ((status == 429 || (status == 403 && used)) && reset.matches("\\d{1,14}(\\.\\d+)?")) {
+      String left = headers.firstValue(prefix + "Remaining").orElse("");
+      // A 429 with requests left is from another limit, such as one for each second.
+      boolean used = left.equals("0") || (status == 429 && left.isEmpty());
+      if ((status == 429 || status == 403) && used && reset.matches("\\d{1,14}(\\.\\d+)?")) {
         double number = Double.parseDouble(reset);
         // The service's own clock makes the wait independent of this machine's.
         long serviceNow =

@@ -118,6 +118,11 @@ public record TaskContext(
    */
   public void note(String line) {
     log.println(LogWarning.shown(line));
+    warn(line);
+  }
+
+  /** Like {@link #note}, but leaves the log alone, for a task whose log is its result. */
+  public void warn(String line) {
     Optional<Warning> warning = LogWarning.in(line);
     try {
       if (warning.isPresent()) {

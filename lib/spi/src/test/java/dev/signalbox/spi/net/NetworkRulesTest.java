@@ -34,7 +34,9 @@ class NetworkRulesTest {
   @ParameterizedTest
   @CsvSource({
     "403, X-RateLimit-, 0, 1800000090, 90",
-    "429, X-Rate-Limit-, 5, 1800000090000, 90",
+    "429, X-Rate-Limit-, 0, 1800000090000, 90",
+    "429, X-Rate-Limit-, '', 1800000090000, 90",
+    "429, X-RateLimit-, 4000, 1800003000, -1",
     "429, RateLimit-, 0, 90, 90",
     "403, X-RateLimit-, 7, 1800000090, -1"
   })

@@ -227,6 +227,6 @@ class ApiLoadsTest {
         .containsExactly(
             "updated_since=2020-01-01T00:00:00Z",
             "updated_since=2020-01-01T00:00:00Z",
-            "updated_since=2026-03-01T10:00:00Z");
+            "updated_since=2026-03-01T09:00:00Z");
   }
 }
