@@ -67,24 +67,30 @@ final class DurableSteps {
     }
   }
 
-  /** Compares forty tasks with those of the last release. */
+  /** Compares forty tasks with those of the last release. The builds take turns. */
   static List<Figure> tasks() throws Exception {
     DurableSteps bench = new DurableSteps();
-    try {
-      double ours = bench.tasksMs(bench.build);
-      double released = bench.tasksMs(Build.release().with("PATH", bench.bin.toString()));
+    Build release = Build.release().with("PATH", bench.bin.toString());
+    try (BenchServer newer = start(bench.build);
+        BenchServer older = start(release)) {
+      Build ofNewer = bench.build.with("SIGNALBOX_SERVER", newer.afterWarmUp().address());
+      Build ofOlder = release.with("SIGNALBOX_SERVER", older.afterWarmUp().address());
+      bench.apply(ofNewer, TASKS);
+      bench.apply(ofOlder, TASKS);
+      double ours = Double.MAX_VALUE;
+      double released = Double.MAX_VALUE;
+      for (int round = 0; round < 4; round++) {
+        ours = Math.min(ours, bench.ms(bench.bin, ofNewer, "tasks", 40));
+        released = Math.min(released, bench.ms(bench.bin, ofOlder, "tasks", 40));
+      }
       return List.of(figure("python_chain", ours, released, "last release", 0.5));
     } finally {
       BenchServer.delete(bench.directory);
     }
   }
 
-  private double tasksMs(Build of) throws Exception {
-    try (BenchServer server = BenchServer.startFrom(of.withoutCaches(), BenchServer.newDataDir())) {
-      Build client = of.with("SIGNALBOX_SERVER", server.afterWarmUp().address());
-      apply(client, TASKS);
-      return ms(bin, client, "tasks", 40);
-    }
+  private static BenchServer start(Build of) throws Exception {
+    return BenchServer.startFrom(of.withoutCaches(), BenchServer.newDataDir());
   }
 
   private static Figure figure(String name, double ms, double other, String baseline, double aim) {
