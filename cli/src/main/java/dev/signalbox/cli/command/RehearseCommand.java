@@ -61,10 +61,12 @@ final class RehearseCommand implements Callable<Integer> {
     // Load the classes that start a local server, so that they enter the AOT cache. With "true" as
     // the launcher program, no real server starts.
     new LauncherStarter("true", context.environment()).start(Path.of(dataDir, "rehearsed"));
-    // A separate configuration directory leaves the user's saved logins unused and unchanged.
+    // These leave the user's saved logins and local server alone, also if "auth init" fails.
     var own =
         new ProcessContext(
             Map.of(
+                "HOME",
+                dataDir,
                 "XDG_CONFIG_HOME",
                 Path.of(dataDir, "config").toString(),
                 "SIGNALBOX_PYTHON_CACHE",
