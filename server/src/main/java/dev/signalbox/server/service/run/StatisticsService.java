@@ -45,8 +45,8 @@ record StatisticsService(RunHistory history) {
   }
 
   RunCounts count(Caller caller, ListRequest request) {
-    if (!request.getError().isEmpty()) {
-      throw ApiErrors.badRequest("runs can be listed by error, but not counted");
+    if (!request.getError().isEmpty() || !request.getWarning().isEmpty()) {
+      throw ApiErrors.badRequest("runs can be listed by error or warning, but not counted");
     }
     if (request.getUnresolved()) {
       throw ApiErrors.badRequest("unresolved runs can be listed, but not counted");

@@ -178,6 +178,7 @@ final class RunFiltersTest {
     assertThat(last.getNextPageToken()).isEmpty();
     assertThat(list(TEAM_A, search).getRunsList()).isEmpty();
     rejected(() -> statistics.count(ANYONE, search.build()), "not counted");
+    rejected(() -> statistics.count(ANYONE, request().setWarning("*").build()), "not counted");
   }
 
   private void check(Caller caller, ListRequest.Builder request, String... ids) {
