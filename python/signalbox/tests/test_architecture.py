@@ -18,7 +18,7 @@ PARTS = {
     "client": ["_client", "_results", "errors", "events", "models"],
     "compiler": ["_compiler", "_compile", "_flow", "_keys"],
     "runtime": ["_runtime"],
-    "steps": ["_digest", "_effects", "_futures", "_journal", "_recorded", "_step", "_step_call", "_step_log", "checkpoint"],
+    "steps": ["_digest", "_effects", "_futures", "_journal", "_recorded", "_step", "_step_caches", "_step_call", "_step_log", "checkpoint"],
     "shared": ["task"],
 }
 MAY_IMPORT = {

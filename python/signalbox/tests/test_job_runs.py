@@ -354,7 +354,7 @@ def test_a_worker_supplies_the_decorators(project, tmp_path_factory):
 
         @task(env={{"PATH": "{bare}/bin:/bin", "PYTHONPATH": ""}})
         def where() -> str:
-            subprocess.run([sys.executable, "-c", "from signalbox import task; task.info()"], check=True)
+            subprocess.run([sys.executable, "-c", "from signalbox import *; task.info()"], check=True)
             return signalbox.__file__
         @job
         def supplied():

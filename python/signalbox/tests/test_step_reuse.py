@@ -81,7 +81,7 @@ CASES = [callers]
 """
 
 EFFECTS = """
-import duckdb
+import duckdb, math, numpy
 MISSING, OWN = object(), duckdb.connect()
 
 def files():
@@ -120,7 +120,67 @@ def look_up(): return MISSING
 
 def sentinel(): return look_up() is MISSING
 
-CASES = [files, upload, cursor, in_memory, sentinel, outage]
+@step
+def pages():
+    for text in "ab":
+        (HERE / "next.csv").write_text(text)
+        yield HERE / "next.csv"
+
+def lazy(): return [each.read_text() for each in pages()]
+
+@step
+def gaps(): return [numpy.nan, math.nan, 1.0]
+
+def nans(): return [(each is numpy.nan, each is math.nan) for each in gaps()]
+
+CASES = [files, upload, cursor, in_memory, sentinel, lazy, nans, outage]
+"""
+
+# The steps reach their objects indirectly, and the flow commits only after its failure.
+HELD = """
+import duckdb
+
+def path(name): return str(HERE / (name + ("" if task.in_task() else "-plain")))
+
+@functools.cache
+def cached(): return sqlite3.connect(path("cached"))
+@functools.cache
+def settings(name): return {"schema": "dev"}
+@functools.cache
+def limits(): return {"rows": 5}
+
+class Store:
+    def __init__(self): self.db = sqlite3.connect(path("store"))
+
+STORE = Store()
+def store(): return STORE.db
+def duck(): return DUCK
+
+@step
+def to_cached(): cached().execute("insert into t values (1)")
+@step
+def to_store(): store().execute("insert into t values (2)")
+@step
+def to_duck(): duck().execute("insert into t values (3)")
+@step
+def configure(name): settings(name)["schema"] = "prod"
+@step
+def only_reads(): note(f"limit {limits()['rows']}")
+
+def held():
+    global DUCK
+    DUCK = duckdb.connect(path("duck"))
+    for db, write in ((cached(), to_cached), (store(), to_store), (DUCK, to_duck)):
+        db.execute("create table if not exists t (n int)")
+        db.execute("begin")
+        write()
+    settings("old")
+    configure("old"), configure("new"), only_reads(), outage()
+    for db in (cached(), store(), DUCK):
+        db.commit()
+    return [db.execute("select * from t").fetchall() for db in (cached(), store(), DUCK)], settings("old"), settings("new")
+
+CASES = [held]
 """
 
 
@@ -129,7 +189,7 @@ def project(tmp_path, server):
     return Project(tmp_path, {"SIGNALBOX_SERVER": server.address})
 
 
-@pytest.mark.parametrize("program", [CALLERS, EFFECTS], ids=["callers", "effects"])
+@pytest.mark.parametrize("program", [CALLERS, EFFECTS, HELD], ids=["callers", "effects", "held"])
 def test_the_retry_ends_as_plain_python_does(project, program):
     project.write(COMMON + program)
     plain = subprocess.check_output([sys.executable, "-c", "import flows; flows.main()"], cwd=project.directory, text=True)
@@ -218,6 +278,25 @@ def send(): return {"success": task.info().attempt > 1}
 @step
 def write(): subprocess.run(["touch", HERE / "parts/one"], check=True)
 
+@step
+def arrived(): return [1] * (task.info().attempt - 1)
+@step
+def loaded(): return (HERE / "witness").exists()
+@step
+def append(): note("row"); outage()
+@step
+def is_sent(): assert (HERE / "table").exists(); return task.info().attempt > 1
+@step(undoes=True)
+def unstage(): subprocess.run(["rm", HERE / "table"], check=True)
+@step
+def stage_quietly(): subprocess.run(["touch", HERE / "table"], check=True)
+@step
+def add_frame(): frame().to_sql("t", sqlite3.connect(HERE / "db"), if_exists="append")
+
+def frame():
+    import pandas
+    return pandas.DataFrame({"n": [1]})
+
 def tolerated(n):
     try:
         add_row(n)
@@ -255,6 +334,11 @@ def diverging():
     ("exists() or (create(), wrapped()); assert (HERE / 'witness').exists()", None),
     ("exists() or create(); outage()", "exists runs again, because it has returned False"),
     ("assert send()['success']", None),
+    ("assert arrived()", "arrived runs again, because it has returned nothing"),
+    ("loaded() or append(); assert (HERE / 'witness').read_text() == 'row\\n'", "loaded runs again"),
+    ("stage_quietly(); sent = is_sent(); unstage(); assert sent", None),
+    ("frame().to_sql('t', sqlite3.connect(HERE / 'db'), if_exists='replace'); add_frame(); crash('end')", "to_sql"),
+    ("publish(); crash('end'); frame().to_sql('t', sqlite3.connect(HERE / 'db'), if_exists='replace')", None),
     ("shutil.rmtree(HERE / 'parts', True); os.mkdir(HERE / 'parts'); write(); crash('end')", "has deleted one"),
 ])
 def test_a_retry_that_takes_another_course_is_right_or_says_so(project, body, expected):
@@ -262,3 +346,14 @@ def test_a_retry_that_takes_another_course_is_right_or_says_so(project, body, ex
     output = project.cli("run", "flows.py:diverging")
 
     assert expected in output if expected else "warning" not in output.lower()
+
+
+def test_a_directory_search_finds_flows(project):
+    (project.directory / "nightly.py").write_text("from signalbox import flow\n@flow(schedule='@daily')\ndef nightly(): pass")
+    (project.directory / "jobs.py").write_text("from nightly import nightly")
+
+    assert "+ nightly" in project.cli("job", "plan", ".")
+
+    (project.directory / "pyproject.toml").write_text('[tool.signalbox]\njobs = ["jobs"]')
+    assert "+ nightly" in project.cli("job", "plan", "jobs.py")
+    assert "nightly has a schedule or a trigger, but would not" in project.cli("job", "plan", ".", code=2)

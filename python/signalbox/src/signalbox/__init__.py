@@ -85,8 +85,13 @@ _MODULES = {
 }
 
 if not TYPE_CHECKING:
+    _PUBLIC = globals().pop("__all__")
 
     def __getattr__(name: str) -> Any:
+        if name == "__all__":
+            has_client = importlib.import_module("importlib.util").find_spec("signalbox.models")
+            supplied = (x for each in ("_flow", "_futures", "_step") for x in _MODULES[each])
+            return _PUBLIC if has_client else ["checkpoint", *supplied]
         if name in ("checkpoint", "errors", "events", "models"):
             return importlib.import_module(f"signalbox.{name}")
         for module, names in _MODULES.items():
@@ -96,4 +101,4 @@ if not TYPE_CHECKING:
 
 
 def __dir__() -> list[str]:
-    return sorted({*globals(), *__all__})
+    return sorted({*globals(), *globals()["_PUBLIC"]})

@@ -109,10 +109,12 @@ def _compile_file(
     if _is_among(file, named):
         # Adds imported jobs, if they have their own trigger or this module defines no job.
         bound = {id(x) for each in variables.values() for x in (each, *_references.members(each))}
+        # A flow's variable is not its job.
+        bound |= {id(x.function) for x in variables.values() if isinstance(x, _flow.Flow)}
         jobs += [
             job
             for job, creator in created
-            if id(job) in bound
+            if id(job.function if job.only_task else job) in bound
             and not _is_among(creator.get("__file__") or "", named)
             and (_starts_itself(job) or not jobs)
         ]

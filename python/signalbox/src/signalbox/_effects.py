@@ -11,6 +11,7 @@ from contextvars import ContextVar
 
 from signalbox import _digest
 from signalbox._runtime import _variables
+from signalbox._step_caches import Caches
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -84,6 +85,13 @@ def _is_in_transaction(value: Any) -> bool:
     if library in ("sqlite3", "psycopg", "psycopg2") and hasattr(type(value), "fetchone"):
         value = value.connection
     try:
+        if library == "sqlalchemy" and hasattr(type(value), "query_property"):
+            value = value.registry.has() and value()
+        if type(value).__name__ == "DuckDBPyConnection":
+            # A query would discard a result that the caller has yet to read.
+            is_read = (value.description or [["Count"]])[0][0] not in ("Count", "Success")
+            query = "select txid_current()"
+            return not is_read and value.sql(query).fetchall() == value.sql(query).fetchall()
         if library in ("sqlite3", "sqlalchemy"):
             found = getattr(value, "in_transaction", False)
             return bool(found() if callable(found) else found)
@@ -102,11 +110,21 @@ def _is_being_read(value: Any) -> bool:
         return False
 
 
+_reach = functools.lru_cache(maxsize=1000)(_variables.reach)
+
+
+def _held(function: Any) -> list[Any]:
+    """What the function and its helpers name, with the attributes of the project's objects."""
+    found = [value for each in _reach(function) for value in _variables.named(each)]
+    owners = (x for x in found if not isinstance(x, types.ModuleType) and _variables.is_own(x))
+    return found + [value for each in owners for value in getattr(each, "__dict__", {}).values()]
+
+
 @functools.lru_cache(maxsize=1000)
 def _named(function: Any) -> tuple[list[str], list[types.ModuleType], set[str]]:
     """The names in the function's code, the modules of its helpers, and the names in those."""
     own = _variables.names(function) if hasattr(function, "__code__") else set()
-    helpers = {name for each in _variables.reach(function)[1:] for name in _variables.names(each)}
+    helpers = {name for each in _reach(function)[1:] for name in _variables.names(each)}
     return sorted(own), _variables.modules(function) if helpers else [], helpers
 
 
@@ -165,10 +183,12 @@ class Effects:
         self._directory, self._decimals = os.getcwd(), _variables.decimals()
         self._entries = _variables.listing(_digest.HOME)
         self._paths: set[str] = set()
+        self._caches = Caches(_held(function))
         self._token = _written.set((*_written.get(), self._paths))
 
     def stop(self) -> None:
         _written.reset(self._token)
+        self._caches.stop()
 
     def _global(self, name: str) -> object:
         value = self._globals.get(name)
@@ -190,8 +210,10 @@ class Effects:
     def problem(self, arguments: Iterable[object]) -> str:
         """Says what the call has left in the process."""
         used = [*arguments, *map(self._globals.get, self._names)]
-        if any(map(_is_in_transaction, used)):
+        if any(map(_is_in_transaction, (*used, *_held(self._function), *self._caches.results()))):
             return "it leaves a transaction open"
+        if name := self._caches.changed():
+            return f"it changes the cached result of {name}"
         names = {*self._names, *_named(self._function)[2]}
         reads = any(x.startswith(("fetch", "islice", "next")) for x in names)
         if reads and "execute" not in names and any(map(_is_being_read, used)):

@@ -49,6 +49,8 @@ class Journal:
         """When that step had failed. What was recorded later may depend on its failure."""
         self.deleter = ""
         """The last step of this attempt that has only deleted rows."""
+        self.has_failed_call = self.is_undone = False
+        """Whether a call of this attempt has failed, and a step with `undoes` has followed it."""
         self._lock = _thread.allocate_lock()
         self._records: dict[str, Record] = {}
         self._loose: dict[str, Record] = {}
@@ -58,6 +60,9 @@ class Journal:
         self._given_back: dict[str, object] = {}
         self._load()
         self.is_retry = bool(self._records)
+        done = (x for x in self._records.values() if "times" in x and not x.get("raised"))
+        self.last: Record | None = max(done, key=lambda x: x["times"][1], default=None)
+        """The call that the earlier attempts finished last. Its result may have led to their end."""
         self._versions: dict[str, set[str]] = {}
         for record in self._records.values():
             for path, digest in record.get("produced", {}).items():
@@ -129,9 +134,15 @@ class Journal:
         """Whether an earlier attempt has ended with an exception that no step raised."""
         return _FAILED in self._records
 
-    def mark_failed(self) -> None:
+    def has_refused(self) -> bool:
+        """Whether that exception came from a `raise` or `assert` of the project."""
+        return bool(self._records.get(_FAILED, {}).get("refused"))
+
+    def mark_failed(self, refused: bool) -> None:
         """A step whose result reports a failure may be the cause, so it is not reused after this."""
-        self.add(_FAILED, {"name": _FAILED}, [])
+        if self.is_undone:
+            self.clear()
+        self.add(_FAILED, {"name": _FAILED, "refused": refused}, [])
 
     def take_clean_ups(self) -> str:
         """Names the calls that may have undone the work of others. Empty after the first time."""

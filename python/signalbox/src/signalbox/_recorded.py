@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import io
+import sys
 
 from signalbox import _digest
 from signalbox._runtime import _variables
@@ -60,12 +61,14 @@ def dump(result: object, arguments: Mapping[str, object]) -> bytes:
     if any(type(each) is object for each in items(result)):
         raise TypeError("a copy of a sentinel would be another object")
     given = set(map(id, items(list(arguments.values()))))
-    if not any(id(each) in given and _is_mutable(each) for each in items(result)):
+    # Code tests for these by identity.
+    nans = {id(sys.modules[name].nan): name for name in ("math", "numpy") if name in sys.modules}
+    if not any(id(x) in nans or (id(x) in given and _is_mutable(x)) for x in items(result)):
         return dumps(result, 5)
-    positions = {id(each): at for at, each in enumerate(_parts(arguments))}
+    positions = {id(each): at for at, each in enumerate(_parts(arguments))} | nans
 
     class Writer(Pickler):
-        def persistent_id(self, value: object) -> int | None:
+        def persistent_id(self, value: object) -> int | str | None:
             return positions.get(id(value))
 
     Writer(data := io.BytesIO(), 5).dump(result)
@@ -76,7 +79,9 @@ def load(data: bytes, arguments: Mapping[str, object]) -> Any:
     parts: list[object] = []
 
     class Reader(Unpickler):
-        def persistent_load(self, position: int) -> object:
+        def persistent_load(self, position: int | str) -> object:
+            if isinstance(position, str):
+                return __import__(position).nan
             parts.extend(() if parts else _parts(arguments))
             return parts[position]
 

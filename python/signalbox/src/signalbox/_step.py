@@ -5,9 +5,9 @@ from __future__ import annotations
 import functools
 import sys
 import time
+from itertools import chain, islice
 
 from signalbox import _digest, _step_log
-from signalbox._runtime import _variables
 from signalbox._step_call import begin, unawaited
 
 TYPE_CHECKING = False
@@ -169,28 +169,45 @@ def resolved(options: Options, args: Any, kwargs: Any) -> Any:
     return futures.resolved((args, kwargs)) if futures else (args, kwargs)
 
 
+def _lazily(options: Options, args: Any, kwargs: Any) -> Any:
+    """A generator takes turns with its caller, so no result can stand for it."""
+
+    def start() -> Any:
+        items = options.function(*args, **kwargs)
+        return chain(list(islice(items, 1)), items)
+
+    if own := begin(options, args, kwargs):
+        own.reuse()  # Only warns, if an earlier attempt has finished the call.
+    yield from retried(options, start)
+    if own:
+        own.inner_problem = "it is a generator; return a list instead, or remove @step"
+        with own:
+            pass
+        own.finish(None)
+
+
 def _blocking(options: Options) -> Any:
     # Not the innermost function, which a decorator such as `contextmanager` uses in its own way.
     is_lazy = bool(getattr(getattr(options.function, "__code__", 0), "co_flags", 0) & _GENERATOR)
 
     def run(args: Any, kwargs: Any) -> Any:
-        whole = _variables.listed if is_lazy else lambda result: result
-        return retried(options, lambda: whole(options.function(*args, **kwargs)))
+        return retried(options, lambda: options.function(*args, **kwargs))
 
     def call(*args: Any, **kwargs: Any) -> Any:
         if wants_state(options, kwargs):
             return _futures().State.of(lambda: call(*args, **kwargs))
         args, kwargs = resolved(options, args, kwargs)
+        if is_lazy:
+            return _lazily(options, args, kwargs)
         own = begin(options, args, kwargs)
         if not own:
+            return run(args, kwargs)
+        if reused := own.reuse():
+            return reused[0]
+        with own:
             result = run(args, kwargs)
-        elif reused := own.reuse():
-            result = reused[0]
-        else:
-            with own:
-                result = run(args, kwargs)
-            own.finish(result)
-        return iter(result) if is_lazy else result
+        own.finish(result)
+        return result
 
     return call
 

@@ -88,6 +88,10 @@ class Call:
             if record["is_false"] != "bare":
                 return []
             problem = "it has returned False, and the flow has then raised an exception"
+        elif record is self.journal.last and record.get("is_false") == "bare":
+            problem = "it has returned False just before the failure, so it may check for done work"
+        elif record is self.journal.last and record.get("is_empty") and self.journal.has_refused():
+            problem = "it has returned nothing, and the flow has then raised an exception"
         if not problem:
             try:
                 data = binascii.a2b_base64(self.journal.result(self.key, record))
@@ -176,6 +180,7 @@ class Call:
             self.journal.clear()
         elif self.handled:
             _handlers.append((self.handled, self.key, self.name, self.options.undoes is None))
+        self.journal.is_undone |= bool(self.options.undoes) and self.journal.has_failed_call
         _ran.add(self.options.name)
         self._warn_of_reset()
         _step_log.report(self.name, "RUNNING", self.started)
@@ -193,6 +198,7 @@ class Call:
             token.var.reset(token)
         if error is not None:
             _errors.append(error)
+            self.journal.has_failed_call = True
             # asyncio cancels a call that has timed out.
             may_be_caught = isinstance(error, Exception) or type(error).__name__ == "CancelledError"
             if may_be_caught and not (self.record and "result" in self.record):
@@ -277,12 +283,34 @@ class Call:
         if self.globals:
             record["globals"] = self.globals
         record["times"] = self._times()
+        if _is_empty(result):
+            record["is_empty"] = True
         if _is_failure(result):
+            self.journal.has_failed_call = True
             # False may be ordinary data, unlike the other forms.
             record["is_false"] = "bare" if result is False else True
         if self.outputs:
             record["outputs"] = b"".join(self.outputs).decode()
         return record
+
+
+def _is_empty(result: Any) -> bool:
+    has_rows = type(result) in (list, dict, set, tuple) or type(result).__name__ == "DataFrame"
+    return has_rows and hasattr(result, "__len__") and not len(result)
+
+
+def _is_refusal(error: BaseException) -> bool:
+    """Whether the project's own `raise` or `assert` is the origin of the exception."""
+    import dis
+
+    trace = error.__traceback__
+    while trace and trace.tb_next:
+        trace = trace.tb_next
+    return bool(
+        trace
+        and _variables.is_own(sys.modules.get(trace.tb_frame.f_globals.get("__name__", "")))
+        and dis.opname[trace.tb_frame.f_code.co_code[trace.tb_lasti]] == "RAISE_VARARGS"
+    )
 
 
 def _is_failure(result: object) -> bool:
@@ -330,7 +358,7 @@ def failed(error: BaseException) -> None:
     for each in causes:
         causes += (x for x in (each.__cause__, each.__context__) if x and x not in causes)
     if isinstance(error, Exception) and not any(x is each for x in causes for each in _errors):
-        journal.mark_failed()
+        journal.mark_failed(_is_refusal(error))
     for handled, key, name, may_undo in list(_handlers):
         if any(handled is each for each in causes):
             journal.add(key, {"name": name, "failing": True, "may_undo": may_undo}, [])
@@ -353,7 +381,11 @@ def ended(function: object) -> None:
         # Drivers do not report their statements, so the function's text has to do.
         plain = _variables.reach(function, lambda each: "submit" in getattr(each, "__dict__", ()))
         texts = _variables.texts(plain)
-        for text in sorted(x for x in texts if _is_deletion(x) or _starts(x, _TEMPORARY)):
+        found = sorted(x for x in texts if _is_deletion(x) or _starts(x, _TEMPORARY))
+        writers = (x for x in _variables.reach(function) if "to_sql" in _variables.names(x))
+        if "replace" in texts and len({each in plain for each in writers}) == 2:
+            found.append('to_sql(if_exists="replace")')
+        for text in found:
             if not any(text in each for each in _deletions_in_steps):
                 _warn(
                     "step.after-clean-up",

@@ -183,7 +183,7 @@ def names(function: Any) -> set[str]:
     return {name for code in _codes(function) for name in code.co_names}
 
 
-def _named(function: Any) -> list[Any]:
+def named(function: Any) -> list[Any]:
     """The values that the function names, also as attributes of the project's modules."""
     own = names(function)
     found = [function.__globals__[name] for name in own if name in function.__globals__]
@@ -198,7 +198,7 @@ def reach(start: Any, is_skipped: Callable[[Any], bool] = lambda _: False) -> li
     """The function, and those of the project that it may call."""
     found = list(filter(None, [_function(start)]))
     for function in found:
-        values = _named(function)
+        values = named(function)
         kinds = [x if isinstance(x, type) else type(x) for x in values]
         values += (x for kind in kinds for c in kind.__mro__ if is_own(c) for x in vars(c).values())
         values = [each for each in values if not (callable(each) and is_skipped(each))]
@@ -212,8 +212,8 @@ def modules(function: Any) -> list[types.ModuleType]:
     found = [first] if first and is_own(first) else []
     for module in found:
         values = list(vars(module).values())
-        named = (x.__module__ for x in values if isinstance(x, (type, types.FunctionType)))
-        values += map(sys.modules.get, set(named))
+        owners = (x.__module__ for x in values if isinstance(x, (type, types.FunctionType)))
+        values += map(sys.modules.get, set(owners))
         others = (x for x in values if isinstance(x, types.ModuleType) and x not in found)
         found += dict.fromkeys(filter(is_own, others))
     return found
@@ -270,7 +270,7 @@ def texts(functions: Iterable[Any]) -> set[str]:
     found: list[Any] = []
     for function in functions:
         found += (each for code in _codes(function) for each in code.co_consts)
-        found += _named(function)
+        found += named(function)
     found += [item for each in found if type(each) in (tuple, list) for item in each[:100]]
     paths = (os.fspath(each) for each in found if isinstance(each, (str, os.PathLike)))
     return {each for each in paths if isinstance(each, str)}

@@ -29,9 +29,9 @@ final class PythonModules {
   // The rest is for projects that do not name their modules.
   private static final Pattern DEFINES_JOBS =
       Pattern.compile(
-          "(?m)^(from signalbox import (\\([^)]*|.*)\\bjob\\b|\\s*@signalbox\\.job\\b|# signalbox: jobs|import signalbox as \\w)");
+          "(?m)^(from signalbox import (\\([^)]*|.*)(\\b(job|flow)\\b|\\*)|\\s*@signalbox\\.(job|flow)\\b|# signalbox: jobs|import signalbox as \\w)");
   private static final Pattern IN_FUNCTION =
-      Pattern.compile("(?m)^ +(@|.*= *|return )(\\w+\\.)?job\\b[(\\s]");
+      Pattern.compile("(?m)^ +(@|.*= *|return )(\\w+\\.)?(job|flow)\\b[(\\s]");
   private static final Pattern IMPORT =
       Pattern.compile("(?m)^(?:import ([\\w.]+)|from \\.?([\\w.]*) import \\(?\\s*(\\w+))");
 
@@ -96,10 +96,11 @@ final class PythonModules {
 
   private static boolean mentionsJobs(Path file) throws IOException {
     String text = text(file);
+    boolean decorates = text.contains(".job") || text.contains(".flow");
     return DEFINES_JOBS
         .matcher(text)
         .results()
-        .anyMatch(found -> !found.group().startsWith("import") || text.contains(".job"));
+        .anyMatch(found -> !found.group().startsWith("import") || decorates);
   }
 
   /** Whether the file imports a function of its project that creates jobs. */

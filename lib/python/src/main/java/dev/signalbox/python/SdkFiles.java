@@ -53,6 +53,7 @@ public final class SdkFiles {
           "_runtime/__init__.py",
           "_runtime/_variables.py",
           "_step.py",
+          "_step_caches.py",
           "_step_call.py",
           "_step_log.py",
           "checkpoint.py",
