@@ -612,6 +612,7 @@ class Task(Hook, total=False):
     tears_down: object
     for_each: object
     at_most: int
+    fail_fast: bool
     item_of: str | float
     renamed_from: str | float
 
@@ -625,6 +626,7 @@ class FunctionKeys(TypedDict, total=False):
     recoverable: bool
     if_: object
     at_most: int
+    fail_fast: bool
     item_of: str | float
     requirements: str
     protect_table: bool

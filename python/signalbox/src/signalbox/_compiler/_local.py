@@ -158,7 +158,8 @@ class _Run:
                 self.passed[step.name].update(self.passed[inner.name])
                 self.named[step.name].update(self.named.get(inner.name, {}))
                 if self.states[inner.name] == "failed":
-                    if at + 1 < len(items) and step.keys.get("at-most") == 1:
+                    continues = step.keys.get("at-most") == 1 and "fail-fast" not in step.keys
+                    if at + 1 < len(items) and continues:
                         self.outcome.warning_codes.append(_hazards.LOOP)
                         print(f"warning [{_hazards.LOOP}]: {_hazards.STOPPED}", file=sys.stderr)
                     raise self.error or AssertionError

@@ -73,6 +73,9 @@ class Loop:
             operands = self.items, self.item, tests, element
             return None if element is _NOTHING else Value("comprehension", *operands, hint=hint)
         keys = {} if in_parallel or own.parallel is not None else {"at_most": 1}
+        strict = own.job.keys.get("strict")
+        if keys and strict and _hazards.LOOP not in str(strict):
+            keys["fail_fast"] = True
         needs = {name for step in self.steps() for name in step.keys.get("needs", ())}
         outside = {x for x in needs if x not in own.steps or not self.contains(own.steps[x])}
         step = own.add_loop(self, {"for_each": _maps.exact_items(own, self.items), **keys}, outside)

@@ -18,6 +18,7 @@ from typing import Any, NamedTuple
 from signalbox._flow import JobError
 
 _REFERENCE = re.compile(r"\$\{((?:params|tasks|vars|run|self|state)\.[^{}]*|each\b[^{}]*)\}")
+_FIELD = re.compile(r"""\["([^"]+)"\]|\['([^']+)'\]|([^.\[]+)""")
 _TOKEN = re.compile(r"""\$\{[^}]*\}|"[^"]*"|'[^']*'|&&|\|\||[=!<>]=?|[()]|[^\s()=!<>&|]+""")
 _ORDER = {"<": operator.lt, "<=": operator.le, ">": operator.gt, ">=": operator.ge}
 _TRUTH = {
@@ -82,7 +83,7 @@ class Resolver:
     def _evaluate(self, expression: str) -> _Operand:
         name, *filters = (each.strip() for each in expression.split("|"))
         path, has_default, default = name.partition(":-")
-        found = self._find(path.split("."), filters == ["json"])
+        found = self._find(["".join(x) for x in _FIELD.findall(path)], filters == ["json"])
         if has_default and (found is None or not found.text or found == ("null", "json")):
             found = _Operand(default, found.kind if found and found.kind in _SPANS else "")
         if found is None and path.startswith("tasks."):
@@ -110,15 +111,18 @@ class Resolver:
             declared = self.params.get(parts[1])
             kind = declared.get("type", "text") if isinstance(declared, dict) else ""
             found = _Operand(found.text, _KINDS.get(kind, kind))
-        for field in parts[name.count(".") + 1 :]:
+        start = ""
+        for part in parts[name.count(".") + 1 :]:
+            field, start = start + part, ""
             data = found.data()
             fields = {str(at): x for at, x in enumerate(data)} if isinstance(data, list) else data
             if not isinstance(fields, dict) or field not in fields:
-                return None
+                start = field + "."
+                continue
             if fields[field] is None and not keeps_null:
                 return None
             found = _operand(fields[field])
-        return found
+        return None if start else found
 
     def resolve(self, written: Any) -> Any:
         """A reference that stands alone keeps its type."""

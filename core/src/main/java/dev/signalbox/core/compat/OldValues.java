@@ -20,6 +20,11 @@ final class OldValues {
 
   static class Level6 extends ValueRules {
     @Override
+    public boolean joinsFields() {
+      return false;
+    }
+
+    @Override
     public boolean tellsWhetherJobRan() {
       return false;
     }

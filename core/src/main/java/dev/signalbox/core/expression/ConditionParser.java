@@ -18,6 +18,8 @@ final class ConditionParser {
   private static final Pattern NAME =
       Pattern.compile("(" + Expression.PLAIN + ")(?![A-Za-z0-9_.-])");
   private static final Pattern WORD = Pattern.compile("[A-Za-z0-9_.-]+");
+  private static final Pattern PATH =
+      Pattern.compile("[\\w.-]+(?:" + Expression.QUOTED + "[\\w.-]*)*+");
 
   private final String text;
   private final boolean expressions;
@@ -117,9 +119,8 @@ final class ConditionParser {
   private Optional<Expression> expression() {
     return take(Expression.BRACES)
         .map(braces -> braces.substring(2, braces.length() - 1))
-        .or(() -> take(WORD))
-        .flatMap(Expression::parse)
-        .filter(each -> !each.root().equals("each"));
+        .or(() -> take(PATH))
+        .flatMap(Expression::parse);
   }
 
   private boolean take(Operator operator) {

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The content of a reference's braces, such as {@code params.day:-2026-01-01 | add 1d}.
  *
- * @param path a value's name, followed by any fields
+ * @param path a value's name, followed by any fields. Each follows a dot, so {@code each["a.b"]}
+ *     has its field as a JSON string in which the dot is escaped
  * @param fallback replaces a missing, null or empty value; null if the value is required
  */
 public record Expression(String path, @Nullable String fallback, List<Filter> filters) {
@@ -36,9 +37,17 @@ public record Expression(String path, @Nullable String fallback, List<Filter> fi
           "run.logical_time",
           "run.logical_start");
 
+  /** Matches a field in quotes, such as {@code ["First Name"]}. */
+  static final String QUOTED = "\\[(?:\"[^\"\\\\\\p{Cntrl}]+\"|'[^'\"\\\\\\p{Cntrl}]+')]";
+
+  private static final Pattern QUOTED_PATTERN = Pattern.compile(QUOTED);
+  private static final String FIELDS = "(?:\\.[\\w.-]*\\w)?";
+  private static final String DOT = "\\" + "u002e";
+
   private static final Pattern HEAD =
       Pattern.compile(
-          "((?:(?:params|vars|self|state)\\.[A-Za-z_]\\w*|tasks\\.[\\w-]+\\.[\\w-]+|each|run\\.updates)(?:\\.[\\w.-]*\\w)?|"
+          "((?:(?:params|vars|self|state)\\.[A-Za-z_]\\w*|tasks\\.[\\w-]+\\.[\\w-]+|each|run\\.updates)"
+              + "%s(?:%s%1$s)*|".formatted(FIELDS, QUOTED)
               + OF_RUN
               + ")(?::-(.*?))? *");
 
@@ -61,13 +70,33 @@ public record Expression(String path, @Nullable String fallback, List<Filter> fi
     List<Filter> filters =
         Stream.of(parts).skip(1).flatMap(part -> Filter.parse(part).stream()).toList();
     return head.matches() && filters.size() == parts.length - 1
-        ? Optional.of(new Expression(head.group(1), head.group(2), filters))
+        ? Optional.of(new Expression(dotted(head.group(1)), head.group(2), filters))
         : Optional.empty();
+  }
+
+  private static String dotted(String written) {
+    return QUOTED_PATTERN
+        .matcher(written)
+        .replaceAll(
+            field -> {
+              String name = written.substring(field.start() + 2, field.end() - 2);
+              return Matcher.quoteReplacement(".\"" + name.replace(".", DOT) + "\"");
+            });
+  }
+
+  /** The path as a user writes it. */
+  public String written() {
+    return path.replaceAll("\\.(\"[^\"]*\")", "[$1]").replace(DOT, ".");
+  }
+
+  public boolean hasQuotedField() {
+    return path.contains("\"");
   }
 
   /** Parses an expression. Empty if it is not applicable in this task, and so is literal text. */
   public static Optional<Expression> parse(String text, TaskSpec task) {
     return parse(text)
+        .filter(found -> !found.hasQuotedField() || task.get(TaskOption.STRICT_REFERENCES))
         .filter(
             found ->
                 switch (found.root()) {
@@ -96,7 +125,7 @@ public record Expression(String path, @Nullable String fallback, List<Filter> fi
 
   /** Whether this is literal text in a task without {@link TaskOption#STRICT_REFERENCES}. */
   public boolean needsStrictReferences() {
-    return OF_REPORT.contains(path) || filters.contains(new Filter("list", ""));
+    return OF_REPORT.contains(path) || hasQuotedField() || filters.contains(new Filter("list", ""));
   }
 
   public boolean isPlain() {

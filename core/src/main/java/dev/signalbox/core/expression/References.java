@@ -123,6 +123,11 @@ public final class References {
     return !task.get(TaskOption.STATE).isEmpty() && conditionReads(task, "state");
   }
 
+  /** Whether the task is a loop whose {@code if} is evaluated for each item, as a filter. */
+  public static boolean selectsItems(TaskSpec task) {
+    return task.fanOut().isDue() && conditionReads(task, "each");
+  }
+
   /** Whether the task's {@code if} reads a value under this root, such as {@code run}. */
   public static boolean conditionReads(TaskSpec task, String root) {
     return Condition.references(task.when().condition(), true).stream()

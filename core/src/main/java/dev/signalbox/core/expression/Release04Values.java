@@ -18,6 +18,11 @@ public class Release04Values extends ValueRules {
   }
 
   @Override
+  public boolean joinsFields() {
+    return false;
+  }
+
+  @Override
   public boolean tellsWhetherJobRan() {
     return false;
   }

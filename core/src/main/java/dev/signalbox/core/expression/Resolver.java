@@ -183,7 +183,7 @@ public final class Resolver {
     if (found.isEmpty() && fallback == null) {
       throw new ExpressionException(
           "%s is missing or null in %s; give it a default, as in ${%1$s:-none}"
-              .formatted(path, Quoting.quote(scope.values().text(key).orElse(""))));
+              .formatted(expression.written(), Quoting.quote(scope.values().text(key).orElse(""))));
     }
     TypedValue value =
         fallback == null
@@ -224,12 +224,18 @@ public final class Resolver {
         !fields.isEmpty()
             && fields.getFirst().matches("[0-9]+")
             && whole.field(fields.getFirst()).isEmpty();
-    Optional<TypedValue> found = Optional.of(isRow ? rows(key, whole) : whole);
+    TypedValue found = isRow ? rows(key, whole) : whole;
+    String name = "";
     for (String field : fields) {
-      found =
-          found.flatMap(value -> value.field(field)).filter(value -> keepsNull || !value.isNull());
+      name += field.startsWith("\"") ? TypedValue.ofJson(field).text() : field;
+      Optional<TypedValue> next = found.field(name);
+      if (next.isEmpty() ? !scope.rules().joinsFields() : (!keepsNull && next.get().isNull())) {
+        return Optional.empty();
+      }
+      found = next.orElse(found);
+      name = next.isEmpty() ? name + "." : "";
     }
-    return found;
+    return name.isEmpty() ? Optional.of(found) : Optional.empty();
   }
 
   /** The task whose output the expression needs, if that is too large to be in the state. */

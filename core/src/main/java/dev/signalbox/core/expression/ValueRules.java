@@ -148,6 +148,11 @@ public class ValueRules {
     return true;
   }
 
+  /** Whether the fields {@code a.b} read the key "a.b" if there is no key "a". */
+  public boolean joinsFields() {
+    return true;
+  }
+
   /** Whether a nested job has the output {@code ran}. */
   public boolean tellsWhetherJobRan() {
     return true;

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A for-each loop. The task is expanded into one task per item, and then represents them all.
@@ -44,7 +45,7 @@ public record FanOut(String over, List<String> items, int atMost, String of) {
     return new FanOut("", items, atMost, "");
   }
 
-  /** Items are inserted before references are replaced, so such an item could read any value. */
+  /** Items are inserted before references are replaced, so such an item must be opaque. */
   public static boolean mayStartReference(String item) {
     return REFERENCE_START.matcher(item).find();
   }
@@ -87,7 +88,8 @@ public record FanOut(String over, List<String> items, int atMost, String of) {
   }
 
   public static TaskSpec withItem(TaskSpec task, String item) {
-    TaskSpec copy = task.mapTexts(text -> text.replace(ITEM, item));
+    String inserted = task.get(TaskOption.OPAQUE_ITEM) ? ITEM : item;
+    TaskSpec copy = task.mapTexts(text -> text.replace(ITEM, inserted));
     copy = task.get(TaskOption.EXPRESSIONS) ? copy.with(TaskOption.ITEM, List.of(item)) : copy;
     if (task.get(TaskOption.DATASET_KEY).equals(ITEM)) {
       copy = copy.with(TaskOption.DATASET_KEY, item);
@@ -96,7 +98,15 @@ public record FanOut(String over, List<String> items, int atMost, String of) {
       return copy;
     }
     Map<String, String> env = new TreeMap<>(copy.env());
-    env.putIfAbsent(VARIABLE, item);
+    env.putIfAbsent(VARIABLE, inserted);
     return copy.withEnv(env);
+  }
+
+  /** The item that the task gets in {@link #VARIABLE}, or null. */
+  public static @Nullable String variableOf(TaskSpec task) {
+    String text = task.env().get(VARIABLE);
+    return text != null && task.get(TaskOption.OPAQUE_ITEM)
+        ? task.get(TaskOption.ITEM).getFirst()
+        : text;
   }
 }

@@ -331,6 +331,15 @@ public final class TaskOption<T> implements Comparable<TaskOption<?>> {
   /** Whether a command or script may store checkpoints. A Python task always may. */
   public static final TaskOption<Boolean> CHECKPOINTS = flag(80, Feature.CHECKPOINTS);
 
+  /** Whether a loop starts no further item once one has failed. */
+  public static final TaskOption<Boolean> FAIL_FAST = flag(81, Feature.FAIL_FAST);
+
+  /** Whether the task has references that servers and workers below level 7 cannot read. */
+  public static final TaskOption<Boolean> NEWER_REFERENCES = flag(82, Feature.ITEM_REFERENCES);
+
+  /** Whether {@link #ITEM} is only read through references, and not inserted into the texts. */
+  public static final TaskOption<Boolean> OPAQUE_ITEM = flag(83, Feature.ITEM_REFERENCES);
+
   /** The options that an upgrade sets, rather than a job file. Later versions inherit them. */
   static final List<TaskOption<Boolean>> MARKS =
       List.of(PREDATES_LEVEL_5, PREDATES_LEVEL_6, PLAIN_RESULTS, NEWER_FILE);
@@ -412,6 +421,7 @@ public final class TaskOption<T> implements Comparable<TaskOption<?>> {
         .filter(
             option ->
                 !MARKS.contains(option)
+                    && !List.of(FAIL_FAST, NEWER_REFERENCES, OPAQUE_ITEM).contains(option)
                     && !List.of(RULES, STRICT, SECRET_OUTPUTS, ALLOWS_MISSING_TABLE, CHECKPOINTS)
                         .contains(option))
         .anyMatch(option -> !option.field.feature().predatesLevel6());

@@ -181,6 +181,8 @@ public enum Feature {
   WRITTEN_FILES(FeatureLevel.L7, "the keys of \"into\" for formats, encryption and existing files"),
   REFRESH_TOKENS(FeatureLevel.L7, "connections with a refresh token"),
   CONNECTION_POLICIES(FeatureLevel.L7, "policies with the engine connections, or with directories"),
+  FAIL_FAST(FeatureLevel.L7, "\"fail-fast\""),
+  ITEM_REFERENCES(FeatureLevel.L7, "fields in quotes, and conditions on a loop's item"),
   MISSING_TABLES(FeatureLevel.L7, "\"allow-missing-table\""),
   REPLICA_OPTIONS(FeatureLevel.L7, "the keys of \"replicate\" for columns, rows and verification"),
   CHECKPOINTS(FeatureLevel.L7, "checkpoints");

@@ -4,6 +4,7 @@ import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.expression.Expression;
 import dev.signalbox.core.expression.ExpressionException;
 import dev.signalbox.core.expression.JobParameters;
+import dev.signalbox.core.expression.References;
 import dev.signalbox.core.expression.Resolver;
 import dev.signalbox.core.expression.StoredValue;
 import dev.signalbox.core.expression.ValueNames;
@@ -142,7 +143,8 @@ final class Expansion {
             .flatMap(inputs.values()::text)
             .flatMap(StoredValue::in)
             .filter(list -> list.items() > 0);
-    List<String> items = stored.isEmpty() ? items(one, inputs) : List.of();
+    List<TypedValue> items =
+        stored.isEmpty() ? selected(one, typed(one, inputs), inputs) : List.of();
     int count = stored.map(StoredValue::items).orElse(items.size());
     int tasksMax = context.rules().flow().tasksMax();
     if (tasks.size() + count > tasksMax) {
@@ -159,13 +161,9 @@ final class Expansion {
       plain = plain.with(TaskOption.TYPED_ITEMS, true);
     }
     List<TaskSpec> expanded =
-        stored.isPresent() ? withStoredItems(plain, stored.get()) : withItems(plain, items);
-    if (stored.isEmpty()
-        && plain.get(TaskOption.TYPED_ITEMS)
-        && !one.fanOut().over().isEmpty()
-        && context.rules().values().of(one).refinesItems()) {
-      markStrings(expanded, list(one, inputs).text());
-    }
+        stored.isPresent()
+            ? withStoredItems(plain, stored.get())
+            : withItems(forAll(plain, one, items), items);
     if (one.isRound()) {
       chainRounds(expanded, one.get(TaskOption.REPEAT).until());
     }
@@ -188,13 +186,25 @@ final class Expansion {
         : loop.files().inherited();
   }
 
-  private List<TaskSpec> withItems(TaskSpec task, List<String> items) throws ExpansionFailure {
-    reserve(TaskSize.ofCopies(task, items));
-    List<TaskSpec> expanded = FanOut.tasks(task, items, this::take);
-    if (task.action() instanceof Action.JobCall && context.rules().flow().recordsItems()) {
-      // Record the item, so that nested tasks store their values by item and not by list position.
-      for (int i = 0; i < expanded.size(); i++) {
-        expanded.set(i, expanded.get(i).with(TaskOption.ITEM, List.of(items.get(i))));
+  /** Inserting an item that looks like a reference would let it read any value. */
+  private static TaskSpec forAll(TaskSpec task, TaskSpec loop, List<TypedValue> items) {
+    return !loop.fanOut().over().isEmpty()
+            && items.stream().anyMatch(item -> FanOut.mayStartReference(item.text()))
+        ? task.with(TaskOption.OPAQUE_ITEM, true).with(TaskOption.EXPRESSIONS, true)
+        : task;
+  }
+
+  private List<TaskSpec> withItems(TaskSpec task, List<TypedValue> items) throws ExpansionFailure {
+    List<String> texts = items.stream().map(TypedValue::text).toList();
+    reserve(TaskSize.ofCopies(task, texts));
+    List<TaskSpec> expanded = FanOut.tasks(task, texts, this::take);
+    for (int i = 0; i < expanded.size(); i++) {
+      if (task.action() instanceof Action.JobCall && context.rules().flow().recordsItems()) {
+        // Record the item, so that nested tasks store their values by item and not by position.
+        expanded.set(i, expanded.get(i).with(TaskOption.ITEM, List.of(texts.get(i))));
+      }
+      if (items.get(i).type() == ValueType.TEXT) {
+        expanded.set(i, expanded.get(i).with(TaskOption.TEXT_ITEM, true));
       }
     }
     return expanded;
@@ -228,15 +238,50 @@ final class Expansion {
     }
   }
 
-  /** Marks string items. Items are stored as text, so the string "12" would read as a number. */
-  private static void markStrings(List<TaskSpec> items, String list) {
-    Map<String, String> json = JsonArray.fields(list).orElse(Map.of());
-    for (int i = 0; i < items.size(); i++) {
-      TypedValue item = TypedValue.ofJson(json.getOrDefault(Integer.toString(i), "null"));
-      if (list.strip().startsWith("[") && item.isTextLikeJson()) {
-        items.set(i, items.get(i).with(TaskOption.TEXT_ITEM, true));
+  /** The items. They are stored as text, so a string such as "12" gets its type. */
+  private List<TypedValue> typed(TaskSpec loop, Resolver inputs) throws ExpansionFailure {
+    List<TypedValue> items = new ArrayList<>();
+    items(loop, inputs).forEach(item -> items.add(TypedValue.untyped(item)));
+    if (loop.fanOut().over().isEmpty() || !context.rules().values().of(loop).refinesItems()) {
+      return items;
+    }
+    TypedValue list = list(loop, inputs);
+    if ((list.type() == ValueType.JSON || loop.get(TaskOption.TYPED_ITEMS))
+        && list.text().strip().startsWith("[")) {
+      Map<String, String> json = JsonArray.fields(list.text()).orElse(Map.of());
+      for (int i = 0; i < items.size(); i++) {
+        if (TypedValue.ofJson(json.getOrDefault(Integer.toString(i), "null")).isTextLikeJson()) {
+          items.set(i, new TypedValue(items.get(i).text(), ValueType.TEXT));
+        }
       }
     }
+    return items;
+  }
+
+  /** The items for which the loop's condition holds. The others get no task. */
+  private static List<TypedValue> selected(TaskSpec loop, List<TypedValue> items, Resolver inputs)
+      throws ExpansionFailure {
+    if (!References.selectsItems(loop)) {
+      return items;
+    }
+    List<TypedValue> selected = new ArrayList<>();
+    for (TypedValue item : items) {
+      try {
+        TypedValue value =
+            new TypedValue(
+                loop.fanOut().over().isEmpty() ? inputs.text(item.text()) : item.text(),
+                loop.get(TaskOption.TEXT_ITEM) ? ValueType.TEXT : item.type());
+        Resolver withItem = inputs.with(loop, inputs.values().with("each", value.structured()));
+        if (withItem.holds(loop.when().condition())) {
+          selected.add(item);
+        }
+      } catch (ExpressionException e) {
+        throw new ExpansionFailure(
+            "its condition cannot be evaluated for the item %s: %s"
+                .formatted(Quoting.quote(item.text()), e.explanation()));
+      }
+    }
+    return selected;
   }
 
   private List<String> items(TaskSpec task, Resolver inputs) throws ExpansionFailure {

@@ -1,8 +1,11 @@
 package dev.signalbox.core.run;
 
 import dev.signalbox.core.job.FanOut;
+import dev.signalbox.core.job.TaskOption;
+import dev.signalbox.core.job.TaskSpec;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.stream.IntStream;
 
 /**
  * Limits how many items of a loop run at once. The item tasks are adjacent in the run and start in
@@ -41,15 +44,43 @@ final class FanOutLimit {
     }
     int next = ended + 1;
     while (next < run.tasks().size() && together(run, ended, next)) {
-      if (run.task(next).state() == TaskState.WAITING
-          && !run.taskSpec(next).standsForOthers()
-          && run.taskSpec(next).fanOut().atMost() > 0
-          && !expanding.contains(next)) {
+      if (isUnstarted(run, next, expanding)) {
         return OptionalInt.of(next);
       }
       next++;
     }
     return OptionalInt.empty();
+  }
+
+  /** The items that {@code fail-fast} keeps from starting, now that the task has ended. */
+  static List<Integer> stoppedBy(Run run, int ended, List<Integer> expanding) {
+    if (run.task(ended).state() != TaskState.FAILED || !failsFast(run, ended)) {
+      return List.of();
+    }
+    return IntStream.range(ended + 1, run.tasks().size())
+        .takeWhile(item -> together(run, ended, item))
+        .filter(item -> isUnstarted(run, item, expanding))
+        .boxed()
+        .toList();
+  }
+
+  /** An item has no trigger rule of its own, so only {@code fail-fast} skips it in this way. */
+  static boolean wasStopped(Run run, int task) {
+    return run.task(task).absorbsFailures()
+        && failsFast(run, task)
+        && !run.taskSpec(task).standsForOthers();
+  }
+
+  private static boolean failsFast(Run run, int task) {
+    TaskSpec spec = run.taskSpec(task);
+    return spec.get(TaskOption.FAIL_FAST) && spec.fanOut().isOfItem();
+  }
+
+  private static boolean isUnstarted(Run run, int item, List<Integer> expanding) {
+    return run.task(item).state() == TaskState.WAITING
+        && !run.taskSpec(item).standsForOthers()
+        && run.taskSpec(item).fanOut().atMost() > 0
+        && !expanding.contains(item);
   }
 
   private static boolean together(Run run, int task, int other) {

@@ -6,7 +6,6 @@ import dev.signalbox.core.expression.ExpressionException;
 import dev.signalbox.core.expression.Resolver;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Bounds;
-import dev.signalbox.core.job.FanOut;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.Location;
 import dev.signalbox.core.job.TaskGroups;
@@ -177,12 +176,9 @@ public class FlowRules {
     return true;
   }
 
-  /**
-   * Whether a loop's item could be taken for a reference. Without typed values, it also becomes
-   * part of scripts and SQL, where any name in braces has a meaning.
-   */
+  /** Without typed values, an item becomes part of scripts and SQL, where braces have a meaning. */
   public boolean rejectsItem(TaskSpec loop, String item) {
-    return loop.get(TaskOption.TYPED_VALUES) ? FanOut.mayStartReference(item) : item.contains("${");
+    return !loop.get(TaskOption.TYPED_VALUES) && item.contains("${");
   }
 
   /** The nested job sees only the finished text, so it cannot tell that a null has widened it. */

@@ -92,7 +92,7 @@ public record Inputs(Run run, ValueRules rules) {
 
   /** Adds the loop item and fully named parameters for SQL, which cannot read the environment. */
   private static void addSqlVariables(TaskSpec reader, Values basic, Values.Builder all) {
-    String item = reader.env().get(FanOut.VARIABLE);
+    String item = FanOut.variableOf(reader);
     // A separate worker has received the item with its exact type.
     if (item != null && !basic.has("run.id")) {
       TypedValue text = TypedValue.untyped(item);
@@ -119,7 +119,10 @@ public record Inputs(Run run, ValueRules rules) {
       return values;
     }
     try {
-      String text = resolver(reader, values, List.of()).text(item.text());
+      String text =
+          reader.get(TaskOption.OPAQUE_ITEM)
+              ? item.text()
+              : resolver(reader, values, List.of()).text(item.text());
       return values.with(
           ITEM,
           new TypedValue(text, reader.get(TaskOption.TEXT_ITEM) ? ValueType.TEXT : item.type()));
@@ -169,12 +172,18 @@ public record Inputs(Run run, ValueRules rules) {
       for (String reference : Artifacts.outputsReadBy(reader)) {
         if (ValueNames.taskOf(reference).equals(name) && !all.has(reference)) {
           array(
-                  run.spec().tasks().needs(source).stream().map(this::outputs).toList(),
+                  run.spec().tasks().needs(source).stream().map(this::outputsOfItem).toList(),
                   reference.substring(prefix.length()))
               .ifPresent(array -> all.put(reference, array));
         }
       }
     }
+  }
+
+  private Values outputsOfItem(int item) {
+    Values.Builder all = outputs(item).edit();
+    addWhetherRan(item, "", all);
+    return all.build();
   }
 
   /** An output of the same name wins, because older jobs may have one. */

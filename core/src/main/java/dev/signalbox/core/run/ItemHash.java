@@ -29,7 +29,7 @@ public final class ItemHash {
     StringBuilder items = new StringBuilder();
     for (int at = task; at >= 0; at = run.spec().indexOf(run.taskSpec(at).parent())) {
       TaskSpec spec = run.taskSpec(at);
-      String item = spec.env().get(FanOut.VARIABLE);
+      String item = FanOut.variableOf(spec);
       spec.get(TaskOption.STORED_ITEM)
           .forEach(stored -> items.append(stored.list().sha256()).append(stored.index()));
       if (item != null) {

@@ -161,6 +161,7 @@ public record OutputPlan(
                 loop.get(TaskOption.TYPED_VALUES)
                     && isPlainProgram(loop)
                     && loop.workdir().isEmpty()
+                    && !References.selectsItems(loop)
                     && !loop.get(TaskOption.DATASET_KEY).equals(FanOut.ITEM))
         .filter(
             over ->

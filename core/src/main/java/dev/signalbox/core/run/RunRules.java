@@ -5,6 +5,7 @@ import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.value.Values;
+import dev.signalbox.core.warning.Strictness;
 import dev.signalbox.core.warning.Warning;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -205,18 +206,32 @@ public final class RunRules {
   /** A failed attempt's warnings stay in its log, because its work is repeated or reported. */
   private void warn(int task, Outcome outcome) {
     TaskSpec spec = run.taskSpec(task);
-    List<Warning> all = new ArrayList<>(PythonHazards.of(run, task));
+    List<Warning> all = StrictRuns.hazards(run, task);
     all.addAll(outcome.warnings());
-    if (!all.isEmpty()
-        && context.rules().flow().recordsWarnings()
-        && (outcome.state() == AttemptState.SUCCEEDED
-            || StrictRuns.hasFailed(outcome)
-            || spec.get(TaskOption.EXIT_CODES).skip().contains(outcome.exitCode()))) {
+    if (outcome.state() == AttemptState.SUCCEEDED
+        || StrictRuns.hasFailed(outcome)
+        || spec.get(TaskOption.EXIT_CODES).skip().contains(outcome.exitCode())) {
+      warn(task, all);
+    }
+  }
+
+  private void warn(int task, List<Warning> all) {
+    if (!all.isEmpty() && context.rules().flow().recordsWarnings()) {
+      String name = run.taskSpec(task).name();
       Submission warned =
           RunMetadata.warnedByTasks(
-              run.submission(), all.stream().map(each -> each.in(spec.name())).toList());
+              run.submission(), all.stream().map(each -> each.in(name)).toList());
       emit(new RunEvent.TaskWarned(run.id(), task, warned.origin().details()));
     }
+  }
+
+  /** Warns of a task that ends without an attempt. Returns true if that has failed it. */
+  private boolean failsBy(int task, Optional<Warning> hazard) {
+    List<Warning> all = hazard.stream().toList();
+    warn(task, all);
+    Optional<Warning> fatal = StrictRuns.of(run, task).violation(all);
+    fatal.ifPresent(warning -> failBeforeStart(task, Strictness.error(warning)));
+    return fatal.isPresent();
   }
 
   /** Evaluates the waiting tasks without dependencies, which only their conditions can block. */
@@ -253,6 +268,11 @@ public final class RunRules {
         continue;
       }
       int over = unsettled.remove();
+      for (int item : FanOutLimit.stoppedBy(run, over, dueToExpand)) {
+        String why = run.taskSpec(over).name() + " has failed";
+        emit(new RunEvent.TaskEnded(run.id(), item, TaskState.SKIPPED, why, nowMs, true));
+        unsettled.add(item);
+      }
       for (int task : Triggers.affected(run, over, open)) {
         if (run.task(task).state() == TaskState.WAITING && endsBefore(task)) {
           unsettled.add(task);
@@ -272,6 +292,10 @@ public final class RunRules {
   private boolean endsBefore(int task) {
     Triggers.Verdict verdict = Triggers.of(run, task, context);
     if (!(verdict instanceof Triggers.Verdict.Wait) && endsUnapproved(task)) {
+      return true;
+    }
+    if (verdict instanceof Triggers.Verdict.Skip
+        && failsBy(task, LoopHazards.skippedItem(run, task, context))) {
       return true;
     }
     switch (verdict) {
@@ -338,28 +362,19 @@ public final class RunRules {
     TaskSpec spec = run.taskSpec(task);
     if (standsForOthers(task) && hasPartLeftOut(task)) {
       end(task, TaskState.SKIPPED, "some of its tasks were not selected");
-    } else if (Upstream.isLoop(spec) && hasSkippedItem(spec)) {
+    } else if (Upstream.isLoop(spec) && Upstream.hasSkippedItem(run, spec)) {
       end(task, TaskState.SKIPPED, "an item was skipped");
     } else if (spec.isRound() && spec.fanOut().standsForOthers(spec.name())) {
       AttemptRules.Next.End last = new AttemptRules(run, task, nowMs, context).afterRounds();
-      end(task, last.state(), last.message());
+      if (last.state() != TaskState.SUCCEEDED
+          || !failsBy(task, LoopHazards.staleOutput(run, task))) {
+        end(task, last.state(), last.message());
+      }
     } else if (standsForOthers(task)) {
       end(task, run.stopped(task) ? TaskState.CANCELLED : TaskState.SUCCEEDED, "");
     } else if (!FanOutLimit.waits(run, task)) {
       admit(task);
     }
-  }
-
-  /**
-   * Whether the loop's items can skip themselves (by exit code or timeout), and one was skipped.
-   * The ability is checked on the first item, because the task that represents an expanded loop no
-   * longer has the items' action.
-   */
-  private boolean hasSkippedItem(TaskSpec loop) {
-    return loop.needs().stream()
-            .limit(1)
-            .anyMatch(item -> run.taskSpec(run.spec().indexOf(item)).maySkipItself())
-        && Upstream.results(run, loop.needs()).contains(Upstream.Result.SKIPPED);
   }
 
   /**

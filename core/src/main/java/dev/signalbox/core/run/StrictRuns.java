@@ -6,6 +6,9 @@ import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.TriggerRule;
 import dev.signalbox.core.value.Values;
 import dev.signalbox.core.warning.Strictness;
+import dev.signalbox.core.warning.Warning;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -33,8 +36,15 @@ public final class StrictRuns {
    */
   public static Optional<String> beforeStart(Run run, int task) {
     return problem(run)
-        .or(() -> of(run, task).violation(PythonHazards.of(run, task)).map(Strictness::error))
+        .or(() -> of(run, task).violation(hazards(run, task)).map(Strictness::error))
         .filter(_ -> !cleansUp(run, task));
+  }
+
+  /** The warnings that are known before the task's attempt starts. */
+  static List<Warning> hazards(Run run, int task) {
+    List<Warning> all = new ArrayList<>(PythonHazards.of(run, task));
+    LoopHazards.overwritten(run, task).ifPresent(all::add);
+    return all;
   }
 
   private static boolean cleansUp(Run run, int task) {

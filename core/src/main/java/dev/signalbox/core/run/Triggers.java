@@ -115,6 +115,9 @@ public final class Triggers {
   }
 
   public static Verdict of(Run run, int task, RunContext context) {
+    if (FanOutLimit.wasStopped(run, task)) {
+      return new Verdict.Skip(run.task(task).message(), true);
+    }
     Verdict verdict = byRule(run, task);
     return verdict.equals(START) && !awaitsState(run, task, context)
         ? byCondition(run, task, context)
@@ -146,7 +149,7 @@ public final class Triggers {
 
   static Verdict byCondition(Run run, int task, RunContext context) {
     String condition = run.taskSpec(task).when().condition();
-    if (condition.isEmpty()) {
+    if (condition.isEmpty() || References.selectsItems(run.taskSpec(task))) {
       return START;
     }
     StoredTexts texts = context.rules().texts();

@@ -35,7 +35,7 @@ public final class Upstream {
     return results;
   }
 
-  private static IntStream withItems(Run run, List<String> names) {
+  static IntStream withItems(Run run, List<String> names) {
     return names.stream()
         .flatMap(
             name -> {
@@ -48,6 +48,9 @@ public final class Upstream {
   }
 
   static Result result(Run run, int task) {
+    if (FanOutLimit.wasStopped(run, task)) {
+      return run.taskSpec(task).get(TaskOption.OPTIONAL) ? Result.TOLERATED : Result.BLOCKED;
+    }
     return switch (run.task(task).state()) {
       case WAITING, READY, RUNNING -> Result.PENDING;
       case SUCCEEDED -> Result.SUCCEEDED;
@@ -79,6 +82,18 @@ public final class Upstream {
   /** Whether this is the task that represents all items of an expanded loop. */
   static boolean isLoop(TaskSpec task) {
     return task.fanOut().standsForOthers(task.name()) && !task.isRound();
+  }
+
+  /**
+   * Whether the loop's items can skip themselves (by exit code or timeout), and one was skipped.
+   * The ability is checked on the first item, because the task that represents an expanded loop no
+   * longer has the items' action.
+   */
+  static boolean hasSkippedItem(Run run, TaskSpec loop) {
+    return loop.needs().stream()
+            .limit(1)
+            .anyMatch(item -> run.taskSpec(run.spec().indexOf(item)).maySkipItself())
+        && results(run, loop.needs()).contains(Result.SKIPPED);
   }
 
   static boolean isTolerated(Run run, int task) {

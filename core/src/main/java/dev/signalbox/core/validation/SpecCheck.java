@@ -28,6 +28,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -77,7 +78,7 @@ public final class SpecCheck {
     SpecCheck check = new SpecCheck();
     for (TaskSpec task : changed) {
       check.require(
-          Bounds.bytes(task.env().getOrDefault(FanOut.VARIABLE, "")) <= Bounds.VALUE_BYTES_MAX,
+          Bounds.bytes(Objects.toString(FanOut.variableOf(task), "")) <= Bounds.VALUE_BYTES_MAX,
           "tasks." + task.name(),
           "its item exceeds 64 KiB; use smaller items, or the names of artifacts");
     }

@@ -91,13 +91,21 @@ class LargeListsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"\"\"", "null", "\"${secrets.key}\""})
+  @ValueSource(strings = {"\"\"", "null"})
   void anInvalidItemFailsTheLoopBeforeAnyStarts(String item) {
     JobDriver jobs = submitted(FeatureLevel.CURRENT, "for-each: '${L}', script: x");
     jobs.end(
         "list",
         store(jobs, listed(TypedValue.ofJson(names(200).text().replace("]", "," + item + "]")))));
     assertThat(jobs.task("use").message()).startsWith("SB-TASK-412");
+  }
+
+  @Test
+  void aLargeListMayHaveAnItemThatLooksLikeAReference() throws Exception {
+    JobDriver jobs = submitted(FeatureLevel.CURRENT, "for-each: '${L}', command: [x, '${each}']");
+    String list = names(200).text().replace("[", "[\"${secrets.key}\",");
+    jobs.end("list", store(jobs, listed(TypedValue.ofJson(list))));
+    assertThat(jobs.arguments("use.1")).containsExactly("${secrets.key}");
   }
 
   @Test

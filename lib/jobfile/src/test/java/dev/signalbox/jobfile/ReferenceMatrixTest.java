@@ -146,7 +146,7 @@ class ReferenceMatrixTest {
         case RUN_DATE -> this != EVENT && this != FOR_EACH;
         case STATE -> runsProgram() && this != FOR_EACH;
         case EARLIER_ATTEMPT -> runsProgram() && this != FOR_EACH && this != IF;
-        case ITEM -> !isCondition() && this != FOR_EACH;
+        case ITEM -> this != UNTIL && this != EVENT && this != FOR_EACH;
       };
     }
   }
@@ -280,9 +280,10 @@ class ReferenceMatrixTest {
         var job = (JobFile.Result.Good) JobDriver.read(file(condition));
         return job.schedule().on().holdsFor(job.spec(), Values.NONE, _ -> Optional.of(sample.text));
       }
-      Task task = run(condition).task(prefix() + "t");
+      JobDriver jobs = run(condition);
+      Task task = jobs.task(prefix() + "t");
       assertThat(task.message()).doesNotContain("cannot be evaluated");
-      return task.state() == (place == Place.IF ? TaskState.RUNNING : TaskState.SUCCEEDED);
+      return place == Place.IF ? !jobs.running().isEmpty() : task.state() == TaskState.SUCCEEDED;
     }
 
     String text(String reference) throws ExpressionException {

@@ -34,6 +34,7 @@ class TaskKindTest {
       if: 1 == 1                              | ALL
       for-each: [x, y]                        | ALL
       at-most: 1, for-each: [x, y]            | ALL
+      fail-fast: true, at-most: 1, for-each: [x, y] | ALL
       item-of: t                              |
       renamed-from: old                       | ALL
       description: text                       | ALL

@@ -8,6 +8,7 @@ import dev.signalbox.core.value.Numbers;
 import dev.signalbox.core.value.TypedValue;
 import dev.signalbox.core.value.ValueType;
 import dev.signalbox.core.value.Values;
+import dev.signalbox.core.warning.WarningCode;
 import dev.signalbox.rows.output.Value;
 import dev.signalbox.sql.database.LimitExceeded;
 import java.math.BigDecimal;
@@ -15,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -24,6 +26,12 @@ final class OutputColumn {
       Pattern.compile("(?i)\\b(string_agg|group_concat|listagg|array_to_string|concat_ws)\\s*\\(");
   private static final Pattern PLAIN_LIST = Pattern.compile("\\S*,\\S*");
   private static final Pattern READS_ROWS = Pattern.compile("(?i)\\b(from|unnest)\\b");
+  private static final Pattern AGGREGATES =
+      Pattern.compile("(?i)\\b(list|\\w*agg|\\w*group_?array|collect_\\w+)\\s*\\(");
+  private static final Pattern GROUPS = Pattern.compile("(?i)\\bgroup\\s+by\\b");
+  private static final Pattern BUILDS_ARRAY =
+      Pattern.compile("(?i)(?<![\\w\\])\"])\\[|\\b(\\w*array|list_value)\\s*[(\\[]");
+  private static final Pattern FIRST_ROW = Pattern.compile("(?i)\\b(limit|top|first)\\s+1\\b");
 
   /** A column name with this suffix becomes a typed JSON output. */
   private static final String JSON = ":json";
@@ -179,6 +187,44 @@ final class OutputColumn {
       outputs.put(
           name + ":", items.size() == 1 ? items.getFirst() : "[" + String.join(",", items) + "]");
     }
+  }
+
+  /**
+   * One row's array cannot be told from several rows. That is meant if the query aggregates all
+   * rows, or reads a stored array.
+   */
+  Optional<String> warning() {
+    if (!typed || name.endsWith(JSON) || items.size() != 1 || !items.getFirst().startsWith("[")) {
+      return Optional.empty();
+    }
+    String whole = statement.replaceAll("(?s)'[^']*+'|--[^\\n]*+|/\\*.*?\\*/", " ");
+    String outer = withoutSubqueries(whole);
+    boolean perRow =
+        AGGREGATES.matcher(outer).find()
+            ? GROUPS.matcher(outer).find()
+            : (GROUPS.matcher(whole).find()
+                || BUILDS_ARRAY.matcher(READS_ROWS.split(outer, 2)[0]).find());
+    return Optional.of(
+            WarningCode.SQL_ONE_ARRAY.prefix()
+                + "the query has one row, so the elements of its array in values.%s count as rows; aggregate the arrays into one list, or add LIMIT 1 if that is meant."
+                    .formatted(name))
+        .filter(
+            _ -> perRow && READS_ROWS.matcher(outer).find() && !FIRST_ROW.matcher(outer).find());
+  }
+
+  private static String withoutSubqueries(String sql) {
+    StringBuilder outer = new StringBuilder();
+    Matcher start = Pattern.compile("(?i)\\(\\s*(select|with|from)\\b").matcher(sql);
+    int depth = 0;
+    for (int at = 0; at < sql.length(); at++) {
+      char c = sql.charAt(at);
+      if (depth > 0 || (c == '(' && start.region(at, sql.length()).lookingAt())) {
+        depth += c == '(' ? 1 : c == ')' ? -1 : 0;
+      } else {
+        outer.append(c);
+      }
+    }
+    return outer.toString();
   }
 
   private static boolean hasLineBreak(String text) {

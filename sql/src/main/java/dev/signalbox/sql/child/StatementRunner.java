@@ -242,6 +242,7 @@ final class StatementRunner {
         }
       }
     }
+    outputs.forEach(column -> column.warning().ifPresent(terminal::line));
     taskOutputs.put(outputs);
     return count;
   }

@@ -8,6 +8,7 @@ import dev.signalbox.rows.output.Value;
 import dev.signalbox.sql.child.SqlChild.Setup;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -16,6 +17,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class OutputColumnTest {
   private static final List<String> PIECES = List.of("a", "1", ",", " ", "\"", "[", "\\", "é", ".");
@@ -47,6 +50,39 @@ final class OutputColumnTest {
                   outputs.getOrDefault("v", "?"),
                   Values.of(outputs).find("v").orElseThrow().type()))
           .isEqualTo(rows);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = ';',
+      quoteCharacter = '`',
+      textBlock =
+          """
+      true;  select list(i order by i) @ from t group by i // 3
+      true;  select [id, name] @ from t
+      true;  select json_build_array(id, name) @ from (select * from t limit 1) join u using (id)
+      true;  with b as (select array_agg(i) ids from t group by k) select ids @ from b
+      false; select list(i) @ from t
+      false; select to_json(list([id, name])) @ from t
+      false; select list(ids) @ from (select list(i) ids from t group by (k))
+      false; with k as (select k from t group by k) select array_agg(k) @ from k
+      false; with b as (select list(i) ids from t) select ids @ from b
+      false; select array(select k from t group by k) @
+      false; select list(i) @ from t group by k order by k limit 1
+      false; select [1, 2] @ -- from the ticket
+      false; select shops @ from settings where name = 'group by'
+      false; select body['shops'] @ from 'settings.json'
+      """)
+  void oneArrayWarnsIfTheQueryBuildsOneForEachRow(boolean warns, String query) {
+    for (int rows = 0; rows <= 2; rows++) {
+      for (Value value : List.of(new Value.Int(1), new Value.Array(List.of(new Value.Int(1))))) {
+        var column = new OutputColumn(0, "v", query.replace("@", "as \"values.v\"")).typed();
+        Collections.nCopies(rows, List.of(value)).forEach(column::add);
+
+        assertThat(column.warning().isPresent())
+            .isEqualTo(warns && rows == 1 && value instanceof Value.Array);
+      }
     }
   }
 

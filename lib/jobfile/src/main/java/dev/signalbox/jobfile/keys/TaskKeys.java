@@ -133,6 +133,12 @@ public final class TaskKeys {
               integer(1, Bounds.TASKS_MAX),
               "With `for-each`: the maximum number of items that run at a time.")
           .from(task -> task.fanOut().isDue() ? task.fanOut().atMost() : null);
+  public static final Key<TaskSpec, Boolean> FAIL_FAST =
+      option(
+          "fail-fast",
+          BOOLEAN,
+          TaskOption.FAIL_FAST,
+          "With `at-most`: whether no further item starts once one has failed.");
 
   public static final Key<TaskSpec, String> ITEM_OF =
       TABLE
@@ -558,7 +564,7 @@ public final class TaskKeys {
       TABLE.subset(
           "hook",
           key ->
-              !List.of(NEEDS, WHEN, TEARS_DOWN, FOR_EACH, AT_MOST, ITEM_OF, RENAMED_FROM)
+              !List.of(NEEDS, WHEN, TEARS_DOWN, FOR_EACH, AT_MOST, FAIL_FAST, ITEM_OF, RENAMED_FROM)
                   .contains(key));
 
   /** The keys allowed in {@code defaults}: none that define a task's action or outcome. */

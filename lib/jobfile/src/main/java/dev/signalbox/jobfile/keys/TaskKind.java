@@ -85,6 +85,7 @@ public enum TaskKind {
           "if",
           "for-each",
           "at-most",
+          "fail-fast",
           "item-of",
           "produces",
           "dataset-kind",

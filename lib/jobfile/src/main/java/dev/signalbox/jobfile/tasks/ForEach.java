@@ -2,6 +2,7 @@ package dev.signalbox.jobfile.tasks;
 
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.expression.Expression;
+import dev.signalbox.core.expression.References;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.FanOut;
@@ -58,6 +59,10 @@ final class ForEach {
   FanOut read(String task, Fields fields) {
     int atMost = TaskKeys.AT_MOST.get(fields);
     YamlNode node = TaskKeys.FOR_EACH.node(fields).orElse(null);
+    if (TaskKeys.FAIL_FAST.get(fields) && !TaskKeys.AT_MOST.isIn(fields)) {
+      TaskKeys.FAIL_FAST.reject(
+          fields, "requires \"at-most\", without which all items start at once");
+    }
     if (node == null) {
       if (TaskKeys.AT_MOST.isIn(fields)) {
         TaskKeys.AT_MOST.reject(fields, "requires \"for-each\"");
@@ -170,6 +175,7 @@ final class ForEach {
       whole.addAll(task.get(TaskOption.TEARS_DOWN));
       if (!task.get(TaskOption.STATE).isEmpty()
           || task.callsInlineJob()
+          || References.conditionReads(task, "each")
           || !task.get(TaskOption.EXPORTS).isEmpty()
           || task.get(TaskOption.SQL_REFERENCES).containsKey("each")) {
         whole.add(task.name());

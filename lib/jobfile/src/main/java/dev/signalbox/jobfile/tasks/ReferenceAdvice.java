@@ -30,6 +30,13 @@ final class ReferenceAdvice {
             .replaceFirst("^ds_nodash$", "run.date | format %Y%m%d")
             .replaceFirst("^ts$", "run.time")
             .replaceFirst("^(?!each$)(?=\\w+$)", "params.");
+    if (SqlReference.parse(meant).isEmpty()) {
+      // A field with other characters needs quotes. Operators are more likely a formula.
+      meant =
+          meant.replaceFirst(
+              "^((?:each|params\\.\\w+|tasks\\.[\\w-]+\\.\\w+)(?:\\.[\\w-]+)*)\\.([\\p{L}\\w@#$ .]*[\\p{L}\\w])$",
+              "$1[\"$2\"]");
+    }
     if (SqlReference.parse(meant).isPresent() || meant.matches("secrets\\.[\\w.-]+")) {
       boolean bare = meant.startsWith("params.") && !text.contains(".");
       return "write ${"

@@ -66,12 +66,19 @@ record ReferenceCheck(TaskSpec task, List<Parameter> declared) {
 
   List<String> problems() {
     List<String> problems = inConditions(each -> each.fallback() == null);
+    if (References.conditionReads(task, "each") && (!task.fanOut().isDue() || task.isRound())) {
+      problems.add("each has no value, because the task has no \"for-each\"");
+    }
+    if (Condition.references(task.get(TaskOption.REPEAT).until(), true).stream()
+        .anyMatch(each -> each.root().equals("each"))) {
+      problems.add("each has no value in \"until\"; let the task output what is compared");
+    }
     ownTexts()
         .flatMap(References::braces)
         .forEach(text -> inOwnText(text).ifPresent(problems::add));
     References.expressions(task).stream()
         .filter(each -> each.needsStrictReferences() && !task.get(TaskOption.STRICT_REFERENCES))
-        .forEach(each -> problems.add(each.path() + NEEDS_STRICT));
+        .forEach(each -> problems.add(each.written() + NEEDS_STRICT));
     inSql().forEach(name -> inSql(name).ifPresent(problems::add));
     References.expressions(task).forEach(each -> wrongType(each).ifPresent(problems::add));
     return problems;
@@ -96,7 +103,7 @@ record ReferenceCheck(TaskSpec task, List<Parameter> declared) {
           ? Optional.of(text + " is not a known name")
           : Optional.empty();
     }
-    if (Expression.parse(text, task).isPresent()) {
+    if (found.hasQuotedField() || Expression.parse(text, task).isPresent()) {
       return Optional.empty();
     }
     return switch (found.root()) {

@@ -27,7 +27,14 @@ final class TableLoops {
 
   private static final Set<String> OF_LIST = Set.of("needs", "when", "if");
   private static final Set<String> OF_LOOP =
-      Set.of("at-most", "checks", "produces", "description", "descriptions", "renamed-from");
+      Set.of(
+          "at-most",
+          "fail-fast",
+          "checks",
+          "produces",
+          "description",
+          "descriptions",
+          "renamed-from");
 
   private TableLoops() {}
 

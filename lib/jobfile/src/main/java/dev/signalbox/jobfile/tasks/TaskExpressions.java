@@ -52,8 +52,13 @@ final class TaskExpressions {
         needed |= !direct || ofLoop || !ValueNames.taskOf(each.path()).equals(source);
       }
     }
+    boolean newer =
+        References.conditionReads(task, "each")
+            || all.stream().anyMatch(Expression::hasQuotedField);
     return needed
-        ? task.with(TaskOption.EXPRESSIONS, true).with(TaskOption.READS, List.copyOf(sources))
+        ? task.with(TaskOption.EXPRESSIONS, true)
+            .with(TaskOption.READS, List.copyOf(sources))
+            .with(TaskOption.NEWER_REFERENCES, newer)
         : task;
   }
 }
