@@ -4,6 +4,11 @@ import dev.signalbox.core.expression.SqlReference;
 
 /** Suggests the reference that an invalid one probably means. */
 final class ReferenceAdvice {
+  /** Ends in a field that needs quotes. A text with operators is more likely a formula. */
+  private static final String UNQUOTED_FIELD =
+      "^((?:each|params\\.\\w+|tasks\\.[\\w-]+\\.\\w+)(?:\\.[\\w-]+)*)"
+          + "\\.([\\p{L}\\w@#$ .]*[\\p{L}\\w])$";
+
   private ReferenceAdvice() {}
 
   static String of(String text) {
@@ -31,11 +36,7 @@ final class ReferenceAdvice {
             .replaceFirst("^ts$", "run.time")
             .replaceFirst("^(?!each$)(?=\\w+$)", "params.");
     if (SqlReference.parse(meant).isEmpty()) {
-      // A field with other characters needs quotes. Operators are more likely a formula.
-      meant =
-          meant.replaceFirst(
-              "^((?:each|params\\.\\w+|tasks\\.[\\w-]+\\.\\w+)(?:\\.[\\w-]+)*)\\.([\\p{L}\\w@#$ .]*[\\p{L}\\w])$",
-              "$1[\"$2\"]");
+      meant = meant.replaceFirst(UNQUOTED_FIELD, "$1[\"$2\"]");
     }
     if (SqlReference.parse(meant).isPresent() || meant.matches("secrets\\.[\\w.-]+")) {
       boolean bare = meant.startsWith("params.") && !text.contains(".");
