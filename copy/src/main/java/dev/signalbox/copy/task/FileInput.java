@@ -21,6 +21,7 @@ import dev.signalbox.core.warning.WarningCode;
 import dev.signalbox.rows.sql.CopyOrder;
 import dev.signalbox.sql.child.Copy;
 import dev.signalbox.tabular.FileLayout;
+import dev.signalbox.tabular.JsonPage;
 import dev.signalbox.tabular.TextFile;
 import java.io.FileInputStream;
 import java.io.IOException;
@@ -53,20 +54,56 @@ final class FileInput {
     this.kind = kind;
     this.format = context.order().format();
     confirmed = context.order().spec().load().equals(SourceFiles.EMPTY_LIST);
+    List<String> blanks = new ArrayList<>();
     for (SourceFile file : files) {
       boolean blank = isBlank(file.content());
       confirmed |= !blank;
+      // JSON lines, and text without a header, have no other way to say that there are no rows.
+      if (blank && kind != FileKind.JSON_LINES && !(kind.isDelimited() && hasNames())) {
+        blanks.add(file.location());
+      }
       if (blank || lacksColumns(file.content())) {
         context.log().line(file.location() + " is empty.");
       } else {
         filled.add(file);
       }
     }
+    warnOfBlanks(context, blanks);
+    checkPages(files);
     // With "names", even a blank file has columns.
-    if (filled.isEmpty() && !files.isEmpty() && kind.isDelimited() && !format.names().isEmpty()) {
+    if (filled.isEmpty() && !files.isEmpty() && kind.isDelimited() && hasNames()) {
       filled.add(files.getFirst());
     }
     constants = filled.isEmpty() ? List.of() : FileConstant.of(filled, format);
+  }
+
+  private boolean hasNames() {
+    return !format.names().isEmpty();
+  }
+
+  /** A blank file can be a failed export, or an upload that has just begun. */
+  static void warnOfBlanks(Copy.Context context, List<String> locations) {
+    if (!locations.isEmpty() && !context.order().format().keys().isOn(Name.ALLOW_EMPTY)) {
+      context
+          .log()
+          .line(
+              WarningCode.LOAD_EMPTY.prefix()
+                  + locations.getFirst()
+                  + " is blank"
+                  + (locations.size() > 1 ? ", as are %d more".formatted(locations.size() - 1) : "")
+                  + ", so its export may have failed. If that means no rows, set \"allow-empty: true\" in \"load\".");
+    }
+  }
+
+  private void checkPages(List<SourceFile> files) throws IOException {
+    if (kind == FileKind.JSON && !format.sheet().isEmpty()) {
+      ListPages pages = new ListPages();
+      for (SourceFile file : files) {
+        JsonPage.read(bytes(file.content()), format)
+            .ifPresent(page -> pages.add(file.location(), page));
+      }
+      pages.warnings(format.keys().isOn(Name.PARTIAL)).forEach(context.log()::line);
+    }
   }
 
   private static TextFile.Bytes bytes(Path file) {

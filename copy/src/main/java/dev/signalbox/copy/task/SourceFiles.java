@@ -79,7 +79,7 @@ final class SourceFiles implements Closeable {
 
   /** Finds, downloads and unpacks the files. There may be none, if the job allows that. */
   List<SourceFile> fetch() throws IOException {
-    checkName();
+    checkKeys();
     try (Selection selection = new Selection(scope, false)) {
       List<SelectedFile> chosen =
           (hive ? parts(selection) : selection.require(load, allowsNone()))
@@ -165,6 +165,7 @@ final class SourceFiles implements Closeable {
     }
     if (item.size() == 0) {
       context.log().line(file.location() + " is empty.");
+      FileInput.warnOfBlanks(context, List.of(file.location()));
       return;
     }
     new Packing(
@@ -195,7 +196,11 @@ final class SourceFiles implements Closeable {
     return temporary.getLast();
   }
 
-  private void checkName() {
+  private void checkKeys() {
+    Optional<String> problem = format.problem();
+    if (problem.isPresent()) {
+      throw CopyErrors.invalid(problem.get());
+    }
     List<String> names =
         ListedFile.in(load)
             .map(files -> files.stream().map(ListedFile::location).toList())

@@ -67,7 +67,9 @@ public final class Conversion {
         .map(
             to ->
                 switch (to.kind) {
-                  case INSTANT -> TypeId.TIMESTAMPTZ;
+                  // For the other two types, a file's reader cuts the fraction to microseconds.
+                  case INSTANT -> to.scale > 6 ? TypeId.TIMESTAMP_NS : TypeId.TIMESTAMPTZ;
+                  case TIMESTAMP -> to.scale > 6 ? TypeId.TIMESTAMP_NS : to.type.id();
                   case BITS -> TypeId.OTHER;
                   case ANY -> to.hasNumericAffinity() ? TypeId.DECIMAL : TypeId.ANY;
                   default -> to.type.id();

@@ -241,6 +241,11 @@ final class Copies implements AutoCloseable {
     return logged.toString(StandardCharsets.UTF_8);
   }
 
+  /** The warnings in that log. */
+  List<String> warnings() {
+    return log().lines().filter(line -> line.startsWith("Warning")).toList();
+  }
+
   @Override
   public void close() {
     duckDbs.kept().ifPresent(DuckDbEngine::close);

@@ -198,13 +198,28 @@ class DeliveriesTest {
 
       load("*." + kind, "", mode);
       assertThat(copies.table(URL)).isEqualTo("['id BIGINT, day DATE'] [1,'2026-01-01']");
+      // JSON lines have no other way to say that there are no rows.
+      boolean suspect = warns && !kind.equals("jsonl");
+      assertThat(copies.log().contains("0." + kind + " is blank")).isEqualTo(suspect);
 
       load("0." + kind, "", mode);
+      assertThat(copies.log().contains("0." + kind + " is blank")).isEqualTo(suspect);
       boolean removes = mode == Mode.REPLACE || mode == Mode.WINDOW;
       assertThat(copies.log().contains("has no content")).isEqualTo(removes && warns);
       assertThat(copies.table(URL))
           .isEqualTo("['id BIGINT, day DATE']" + (removes ? "" : " [1,'2026-01-01']"));
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"a.csv", "a.csv.gz", "a.json", "a.xlsx", "a.parquet", "a.zip"})
+  void aFileWithoutBytesIsAWarningUnlessTheJobAllowsIt(String name) throws Exception {
+    write(name, "");
+    copies.sql(URL, "create table t as select 1 id");
+    load(name, "", Mode.APPEND);
+    assertThat(copies.warnings()).singleElement().asString().contains(name + " is blank");
+    load(name, "ALLOW_EMPTY=true", Mode.APPEND);
+    assertThat(copies.warnings()).isEmpty();
   }
 
   @Test
@@ -217,7 +232,12 @@ class DeliveriesTest {
     copies.sql(URL, "create table t as select 1 id");
 
     load("a.parquet", "", Mode.MERGE);
+    assertThat(copies.warnings()).isEmpty();
     load("[]", "", Mode.MERGE);
+    assertThat(copies.warnings()).isEmpty();
+    write("a.csv", "");
+    load("a.csv", "names=id", Mode.MERGE);
+    assertThat(copies.warnings()).isEmpty();
     load("in/*.csv", "ALLOW_EMPTY=true TIME_COLUMN=at", Mode.MERGE);
 
     assertThat(copies.table(URL)).isEqualTo("['id INTEGER'] [1]");

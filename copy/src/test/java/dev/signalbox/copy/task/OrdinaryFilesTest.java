@@ -93,6 +93,12 @@ class OrdinaryFilesTest {
           v2 => k,n~a,1~b,2~Total,3~c,4 => ['k VARCHAR, n BIGINT'] ['a',1] ['b',2] ['Total',3] ['c',4] => Copied
           footer=2 => k,n~1,1~Total,1~~(1 row)~, => ['k BIGINT, n BIGINT'] [1,1] => from 3 ("Total") are the footer
           columns=c+a rename=c:n types=n:text => a,b,c~1,2,3 => ['n VARCHAR, a BIGINT'] ['3',1] => Copied
+          v2 => id,n~1,1.50~id,n~3,3.50 => ['id BIGINT, n DECIMAL(15,2)'] [1,1.50] [3,3.50] => Line 3 repeats the header
+          v2 => 'k','v'~a,b~\ufeff'k','v'~k,d => ['k VARCHAR, v VARCHAR'] ['a','b'] ['k','d'] => Line 3 repeats the header
+          v2 => id~1~id~2 => ['id BIGINT'] [1] [2] => Line 3 repeats the header
+          v2 names=k+n skip=1 => k,n~a,1~k,n~b,2 => ['k VARCHAR, n BIGINT'] ['a',1] ['b',2] => Line 3 repeats the header
+          v2 => word~a~word => ['word VARCHAR'] ['a'] ['word'] => Copied
+          v2 => {'k':'k','v':'v'} => ['k VARCHAR, v VARCHAR'] ['k','v'] => Copied
           columns=a+z => {'a':1,'b':2} => ['a BIGINT'] [1] => names the column "z"
           """)
   void fileLoadsAndTheLogSaysHow(String keys, String text, String table, String note)
@@ -155,6 +161,92 @@ class OrdinaryFilesTest {
     assertThatThrownBy(() -> load("v2", text, Mode.REPLACE))
         .hasMessageContaining("\"skip: " + skip + '"');
     assertThat(load("skip=" + skip, text, Mode.REPLACE)).endsWith("'] " + rows);
+  }
+
+  /** Each hazard is next to the ordinary files that resemble it, which get no warning. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiterString = " => ",
+      quoteCharacter = '`',
+      textBlock =
+          """
+          n bigint => v2 => n~12E3 => [12000] => may be a code
+          n bigint => v2 => {'n':'7e2'} => [700] => may be a code
+          n bigint => v2 => n~4.00638E+12 => [4006380000000] => may have lost digits
+          k int, n decimal(20) => types=n:decimal(20,0) => k;n~1;4,00638E+12 => [1,4006380000000] => may have lost digits
+          n bigint => v2 => n~1e+05~2.5e+12~1.2345678E7~4.006381333931E+12 => [4006381333931] => none
+          n bigint => types=n:bigint => n~12E3 => [12000] => none
+          n bigint => v2 => {'n':12E3} => [12000] => none
+          n double => v2 => n~1.5E+12~2E3 => [2000.0] => none
+          at timestamptz => v2 => {'at':'2026-12-02T10:00:00.1234567Z'} => ['2026-12-02T10:00:00.123456Z'] => cut to microseconds
+          at timestamp => date-format=%d.%m.%Y => at~2.12.2026 10:00:00.123456789 => ['2026-12-02T10:00:00.123456'] => cut to microseconds
+          at timestamp => types=at:timestamp => at~2026-12-02 10:00:00.1234567 => ['2026-12-02T10:00:00.123456'] => none
+          at timestamp => v2 => at~2026-12-02 10:00:00.1234560 => ['2026-12-02T10:00:00.123456'] => none
+          at timestamp_ns => v2 => at~2026-12-02 10:00:00.123456789 => ['2026-12-02T10:00:00.123456789'] => none
+          k text, v text => v1 => k,v~a,b~k,v => ['k','v'] => line 3 repeats the header
+          k text, v text => v2 footer=0 => k,v~a,b~k,v => ['k','v'] => line 3 repeats the header
+          id int, k text, n int => footer=1 => id,k,n~1,a,5~2,,9~3,,7 => [2,null,9] => line 4 looks like a row
+          k text, n int => footer=2 => k,n~a,5~b,7~(2 rows) => ['a',5] => line 3 looks like a row
+          k text, n int => footer=1 => k,n~a,5 => '] => line 2 looks like a row
+          a text, b text, c text => footer=1 => a,b,c~d,e,f~g,h,i => ['d','e','f'] => line 3 looks like a row
+          id int, k text, n int => footer=1 => id,k,n~1,a,5~All,all,9 => [1,'a',5] => none
+          k text, n int => footer=1 => k,n~a,5~b,7~Both,12 => ['b',7] => none
+          k text, n int => footer=1 => k,n~a,5~All,5 => ['a',5] => none
+          k text, n int => footer=1 => k,n~a,5~b,7~Record count,2 => ['b',7] => none
+          k text, n int => footer=1 => k,n~a,5~b,7~,6 => ['b',7] => none
+          k text, n int => footer=1 => k,n~a,5~b,7~~Median,6 => ['b',7] => none
+          k text, n int => footer=1 => k,n~Total,0 => '] => none
+          k text, n int, x int => footer=1 => k,n,x~D,5,~T,1 => ['D',5,null] => none
+          k text, v text => footer=1 => k,v~a,b~By Acme, Inc. => ['a','b'] => none
+          """)
+  void aChangedOrDroppedValueIsAWarning(
+      String columns, String keys, String text, String lastRow, String warning) throws Exception {
+    copies.sql(URL, "create table t(" + columns.replace("at ", "\"at\" ") + ")");
+    assertThat(load(keys, text, Mode.APPEND)).endsWith(lastRow);
+    assertThat(copies.warnings()).hasSize(warning.equals("none") ? 0 : 1);
+    assertThat(copies.warnings()).allMatch(line -> line.contains(warning));
+  }
+
+  /** Files are separated by +. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiterString = " => ",
+      quoteCharacter = '`',
+      textBlock =
+          """
+          v2 => {'data':[{'id':1}],'has_more':true} => "has_more"
+          v2 => {'links':{'next':'/2'},'data':[{'id':1}]} => "links.next"
+          v2 => {'data':[{'id':1}],'meta':{'total':7}} => total of 7 items, but 1
+          v2 => {'data':[{'id':1}],'total_pages':2} => 2 pages
+          v2 => {'data':[{'id':1}],'timed_out':true} => "timed_out"
+          v2 => {'data':[],'errors':[{'message':'token expired'}]} => token expired
+          v2 => {'data':[],'error':{'code':7}} => reports an error
+          v2 => {'data':[{'id':1}]}+{'ok':false,'data':[]} => 1.json reports an error
+          v2 => {'data':[{'id':1}],'next':'b'}+{'data':[{'id':2}],'next':'c'} => "next"
+          PARTIAL=true => {'data':[{'id':1}],'has_more':true,'total':7} => none
+          v2 => {'data':[{'id':1,'has_more':true}],'total':1,'next':null,'errors':[],'error':null} => none
+          v2 => {'data':[{'id':1}],'has_more':false,'next_cursor':'c'} => none
+          v2 => {'data':[],'next_cursor':'c','error':''} => none
+          v2 => {'id':5,'total':120,'status':'failed','data':[{'id':1}]} => none
+          v2 => {'data':[{'id':1}],'next':'b','total':2}+{'data':[{'id':2}],'total':2} => none
+          """)
+  void fieldsAroundTheItemsCanReportAnErrorOrMorePages(String keys, String texts, String warning)
+      throws Exception {
+    String[] files = texts.split("\\+", -1);
+    for (int at = 0; at < files.length; at++) {
+      write(at + ".json", files[at]);
+    }
+    copies.format = LoadSettings.of("sheet=data " + keys);
+    copies.load("*.json", URL, "t", Mode.REPLACE);
+    assertThat(copies.warnings()).hasSize(warning.equals("none") ? 0 : 1);
+    assertThat(copies.warnings()).allMatch(line -> line.contains(warning));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"decimal=x, decimal", "date-format=%d, date-format"})
+  void theValueOfAReferenceIsChecked(String keys, String key) {
+    assertThatThrownBy(() -> load(keys, "k,n~a,1", Mode.REPLACE))
+        .hasMessageContainingAll("SB-COPY-400", '"' + key + '"', "must be");
   }
 
   @Test

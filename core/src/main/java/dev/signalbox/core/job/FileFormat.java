@@ -4,9 +4,13 @@ import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.codec.TaggedFields;
 import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.text.Quoting;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * What a job says about the file that it loads. The reader decides each empty setting from the
@@ -95,6 +99,89 @@ public record FileFormat(
   public FileFormat withKeys(FileKeys other) {
     return new FileFormat(
         delimiter, encoding, decimal, dateFormats, skip, names, types, sheet, options, other);
+  }
+
+  public static boolean isDelimiter(String text) {
+    return text.matches("tab|\\\\t|[^\"\\r\\n\\p{Alnum}\\x00\\x{10000}-\\x{10ffff}]");
+  }
+
+  /** The character that a value of the key {@code delimiter} stands for. */
+  public static String delimiterOf(String text) {
+    return text.matches("tab|\\\\t") ? "\t" : text;
+  }
+
+  public static boolean isEncodingName(String text) {
+    return text.matches("\\p{Alnum}[\\w.:+-]{0,40}");
+  }
+
+  public static boolean isDateFormat(String pattern) {
+    return pattern.length() <= 100
+        && pattern.matches("(%[YymdHIMSfbBpz%]|[^%])+")
+        && Stream.of("[Yy]", "[mbB]", "d").allMatch(part -> pattern.matches(".*%" + part + ".*"))
+        && pattern.contains("%I") == pattern.contains("%p")
+        && (pattern.matches(".*%[HI].*") || !pattern.matches(".*%[MSfz].*"));
+  }
+
+  /** What is wrong with a setting. A job file cannot check the value of a reference. */
+  public Optional<String> problem() {
+    return Stream.of(
+            invalid("delimiter", List.of(delimiter), FileFormat::isDelimiter, "one character"),
+            invalid("encoding", List.of(encoding), FileFormat::isEncodingName, "an encoding"),
+            invalid("decimal", List.of(decimal), text -> text.matches("[.,]"), "a point or comma"),
+            invalid("date-format", dateFormats, FileFormat::isDateFormat, "a format like %d.%m.%Y"))
+        .flatMap(problems -> problems)
+        .findFirst();
+  }
+
+  private static Stream<String> invalid(
+      String key, List<String> values, Predicate<String> valid, String form) {
+    return values.stream()
+        .filter(text -> !text.isEmpty() && !valid.test(text))
+        .map(
+            text ->
+                "\"%s\" in \"load\" must be %s, not %s".formatted(key, form, Quoting.quote(text)));
+  }
+
+  private Stream<String> settings() {
+    return Stream.concat(
+        Stream.of(delimiter, encoding, decimal, sheet, keys.get(FileKeys.Name.MEMBER)),
+        dateFormats.stream());
+  }
+
+  /**
+   * Marks the format if it has references. A format that release 0.6 has stored lacks the mark, so
+   * its settings stay plain text.
+   */
+  public FileFormat withReferences() {
+    return withKeys(
+        settings().anyMatch(text -> text.contains("${"))
+            ? keys.with(FileKeys.Name.REFERENCES, "true")
+            : keys.without(FileKeys.Name.REFERENCES));
+  }
+
+  /** The settings that may have references. */
+  List<String> texts() {
+    return keys.has(FileKeys.Name.REFERENCES) ? settings().toList() : List.of();
+  }
+
+  /** Changes those settings. One that becomes empty is decided from the file. */
+  FileFormat map(UnaryOperator<String> change) {
+    if (!keys.has(FileKeys.Name.REFERENCES)) {
+      return this;
+    }
+    FileKeys.Name member = FileKeys.Name.MEMBER;
+    return new FileFormat(
+            delimiterOf(change.apply(delimiter)),
+            change.apply(encoding),
+            change.apply(decimal),
+            dateFormats.stream().map(change).filter(text -> !text.isEmpty()).toList(),
+            skip,
+            names,
+            types,
+            change.apply(sheet),
+            options,
+            keys.has(member) ? keys.with(member, change.apply(keys.get(member))) : keys)
+        .withReferences();
   }
 
   /** The format of the file at this path; empty if neither its name nor a key says it. */

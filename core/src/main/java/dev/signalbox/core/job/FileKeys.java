@@ -25,6 +25,9 @@ public record FileKeys(Map<String, String> values) {
     MEMBER,
     EXPAND_MAX,
     ONCE,
+    PARTIAL,
+    /** Not a key: {@link FileFormat#withReferences} sets it. */
+    REFERENCES,
     ENCRYPT,
     IF_EXISTS,
     OMITTED
@@ -50,6 +53,12 @@ public record FileKeys(Map<String, String> values) {
   public FileKeys with(Name name, String value) {
     Map<String, String> changed = new TreeMap<>(values);
     changed.put(name.name(), value);
+    return new FileKeys(changed);
+  }
+
+  FileKeys without(Name name) {
+    Map<String, String> changed = new TreeMap<>(values);
+    changed.remove(name.name());
     return new FileKeys(changed);
   }
 

@@ -361,6 +361,7 @@ public record TaskSpec(
     // A copy action's texts go last, and those of other actions first. Keep this order: the error
     // for the first unresolved reference is stored in the run, and must be the same on log replay.
     texts.addAll(action instanceof Action.Copy ? texts.size() : 0, action.texts());
+    texts.addAll(get(TaskOption.FILE_FORMAT).texts());
     return texts;
   }
 
@@ -368,6 +369,7 @@ public record TaskSpec(
     return withAction(action.map(change))
         .withEnv(TreeMaps.mapValues(env, change))
         .withWorkdir(change.apply(workdir))
-        .withFiles(files().replaced(change));
+        .withFiles(files().replaced(change))
+        .with(TaskOption.FILE_FORMAT, get(TaskOption.FILE_FORMAT).map(change));
   }
 }

@@ -16,6 +16,7 @@ import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.queue.Labels;
 import dev.signalbox.core.retry.RetryPlanner.Selection;
 import dev.signalbox.core.run.CopyIds;
+import dev.signalbox.core.run.Run;
 import dev.signalbox.jobfile.yaml.JsonWriter;
 import java.util.List;
 import java.util.Map;
@@ -143,6 +144,65 @@ class CopyKeysTest {
     assertThat(out.newestFeature().equals(Optional.of(Feature.LOAD_OPTIONS))).isEqualTo(isNew);
     assertThat(FileFormat.read(in)).isEqualTo(format);
     assertThat(in.string()).isEqualTo("next");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+    a.txt  | delimiter   | ;
+    a.csv  | delimiter   | tab
+    a.csv  | encoding    | iso-8859-1
+    a.csv  | decimal     | ,
+    a.csv  | date-format | %d.%m.%Y
+    a.xlsx | sheet       | May
+    a.json | items       | data.orders
+    a.zip  | member      | *.csv
+    """)
+  void aReferenceInAKeyOfLoadStandsForItsValue(String file, String key, String value)
+      throws Exception {
+    String job =
+        "{version: 2, params: {p: '%s'}, tasks: {b: {script: x}, a: {%s load: {file: %s, %s: '%s'}, into: {artifact: b.csv}}}}";
+    Map<String, String> keysByReference =
+        Map.of(
+            "${params.p}", "",
+            "${tasks.b.v}", "needs: b,",
+            "${each}", "for-each: ['" + value + "'],",
+            "${each.v}", "needs: b, for-each: '${tasks.b.list}',");
+    FileFormat written =
+        JobDriver.parse(job.formatted(value, "", file, key, value)).tasks().stream()
+            .filter(task -> task.name().equals("a"))
+            .findFirst()
+            .orElseThrow()
+            .get(TaskOption.FILE_FORMAT);
+    for (Map.Entry<String, String> each : keysByReference.entrySet()) {
+      String text = job.formatted(value, each.getValue(), file, key, each.getKey());
+      JobSpec spec = JobDriver.parse(text);
+      assertThat(JobDriver.parse(JsonWriter.of(JobWriter.document(spec, 0)))).isEqualTo(spec);
+      JobDriver driver = new JobDriver();
+      driver.submit(text);
+      driver.output(
+          "b",
+          each.getKey().equals("${each.v}") ? "list" : "v",
+          each.getKey().equals("${each.v}") ? "[{\"v\":\"" + value + "\"}]" : value);
+      Run run = driver.run();
+      int load = run.spec().indexOf(driver.running().getFirst());
+      assertThat(run.resolver(load).task(run.taskSpec(load)).get(TaskOption.FILE_FORMAT))
+          .as(each.getKey())
+          .isEqualTo(written);
+    }
+  }
+
+  @Test
+  void aStoredSheetOfAnEarlierReleaseHasNoReferences() {
+    TaskSpec task =
+        JobDriver.parse("{load: a.xlsx, into: {artifact: b.csv}}")
+            .tasks()
+            .getFirst()
+            .with(TaskOption.FILE_FORMAT, FileFormat.NONE.withSheet("${params.p}"));
+    assertThat(task.texts()).doesNotContain("${params.p}");
+    assertThat(task.mapTexts(text -> text.replace("${params.p}", "x"))).isEqualTo(task);
   }
 
   @Test

@@ -34,6 +34,15 @@ public final class FileColumn {
   /** Matches dates whose day is their month, so that the order does not matter. */
   private static final Pattern SYMMETRIC = Pattern.compile("(\\d\\d?)([-/])\\1\\2\\d{4}.*");
 
+  /** Matches a code such as 12E3. Programs write an exponent with a sign or after a fraction. */
+  private static final Pattern BARE_EXPONENT = Pattern.compile("\\d+[eE]\\d+");
+
+  /** Matches how Excel writes a number of 12 or more digits: with only the first six. */
+  private static final Pattern SHORTENED =
+      Pattern.compile("-?\\d([.,]\\d{1,5})?E\\+(1[1-9]|[2-9]\\d)");
+
+  private static final Pattern BELOW_MICROS = Pattern.compile("(?<=:\\d\\d\\.\\d{6})0*[1-9]\\d*");
+
   private final String name;
   private final @Nullable ColumnType declared;
   private final FieldStyle style;
@@ -311,7 +320,47 @@ public final class FileColumn {
         (asked && wanted == TypeId.BOOLEAN)
             ? ANSWERS.get(text.strip().toLowerCase(Locale.ROOT))
             : null;
-    return answer == null ? parse(text, form, value, wanted, asked) : new Value.Bool(answer);
+    Value read = answer == null ? parse(text, form, value, wanted, asked) : new Value.Bool(answer);
+    return (target == TypeId.TIMESTAMP || target == TypeId.TIMESTAMPTZ) ? inMicros(read) : read;
+  }
+
+  /** .NET writes seven digits of a second and Go nine, but most databases store six. */
+  private Value inMicros(Value time) {
+    if (!(time instanceof Value.Text(Kind kind, String text))
+        || text.indexOf('.') < 0
+        || !BELOW_MICROS.matcher(text).find()) {
+      return time;
+    }
+    decide(
+        "micros",
+        text,
+        (declared == null || isDeclared(TypeId.VARCHAR))
+            ? WarningCode.LOAD_TIME_PRECISION.prefix()
+                + "times such as %s in column %s are cut to microseconds."
+            : "Times such as %s in column %s are cut to microseconds.");
+    return new Value.Text(kind, BELOW_MICROS.matcher(text).replaceFirst(""));
+  }
+
+  /** An exponent is usual among floats. In an exact column, it can stand for another value. */
+  private void checkExponent(String text, TypeId wanted) {
+    if ((text.indexOf('E') < 0 && text.indexOf('e') < 0)
+        || wanted == TypeId.FLOAT
+        || wanted == TypeId.DOUBLE) {
+      return;
+    }
+    if (SHORTENED.matcher(text.strip()).matches()) {
+      decide(
+          "shortened",
+          text,
+          WarningCode.LOAD_NUMBER_FORMAT.prefix()
+              + "%s in column %s may have lost digits in a spreadsheet. Export the column as text.");
+    } else if (declared == null && BARE_EXPONENT.matcher(text.strip()).matches()) {
+      decide(
+          "exponent",
+          text,
+          WarningCode.LOAD_NUMBER_FORMAT.prefix()
+              + "%s in column %s may be a code, but is read as a number with an exponent. Set the column's type in \"types\" of \"load\".");
+    }
   }
 
   /** With {@code asked}, the job has named the type, so a number may be decorated. */
@@ -327,12 +376,15 @@ public final class FileColumn {
           UTINYINT,
           USMALLINT,
           UINTEGER,
-          UBIGINT ->
-          form == Form.NUMBER
-              ? ColumnNumbers.number(
-                  (style.spreadsheet() && wanted != TypeId.DOUBLE) ? asShown(text) : text)
-              : numbers.asNumber(
-                  (asked && value == null) ? numbers.undecorated(text.strip()) : text, value);
+          UBIGINT -> {
+        if (form == Form.NUMBER) {
+          yield ColumnNumbers.number(
+              (style.spreadsheet() && wanted != TypeId.DOUBLE) ? asShown(text) : text);
+        }
+        checkExponent(text, wanted);
+        yield numbers.asNumber(
+            (asked && value == null) ? numbers.undecorated(text.strip()) : text, value);
+      }
       case DATE, TIMESTAMP, TIMESTAMP_NS, TIMESTAMPTZ -> asDate(text, form, value);
       case JSON ->
           form == Form.STRING

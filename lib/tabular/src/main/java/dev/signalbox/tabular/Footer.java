@@ -7,6 +7,7 @@ import dev.signalbox.tabular.Line.Form;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -17,6 +18,10 @@ final class Footer implements Lines {
   private static final int NOTES_MAX = 100;
   private static final Pattern TOTAL =
       Pattern.compile("(?i)((grand )?totals?|totale|totaal|sum|summe|gesamt(summe|ergebnis)?):?");
+
+  private static final Pattern SUMMARY =
+      Pattern.compile(
+          "(?i)\\b((sub)?totals?|totale|totaal|sum|summe|gesamt\\w*|average|mean|count|rows|records|trailer)\\b");
 
   /** A line and its repetitions, because a spreadsheet can export a million empty lines. */
   private record Run(Line line, long count) {}
@@ -129,7 +134,7 @@ final class Footer implements Lines {
     Line last = totals;
     totals = null;
     if (last != null) {
-      if (options.infers() && hasSum(last)) {
+      if (options.infers() && hasSum(last, 0, 2)) {
         notes.add(
             "Line %d has the sum of the rows, and is skipped with any lines after it. \"footer: 0\" in \"load\" keeps it."
                 .formatted(last.number()));
@@ -160,8 +165,11 @@ final class Footer implements Lines {
     return !held.isEmpty();
   }
 
-  /** Whether a number in the line is the sum of several above it. Total can also be a name. */
-  private boolean hasSum(Line last) throws IOException {
+  /**
+   * Whether a number in the line, from this field on, is the sum of at least so many above it.
+   * Total can also be a name.
+   */
+  private boolean hasSum(Line last, int from, int termsMin) throws IOException {
     double[] sums = new double[2 * last.size()];
     int[] terms = new int[sums.length];
     try (Lines all = layout.lines().open()) {
@@ -175,10 +183,11 @@ final class Footer implements Lines {
         }
       }
     }
-    return IntStream.range(0, sums.length)
+    return IntStream.range(2 * from, sums.length)
         .anyMatch(
             at ->
-                terms[at] > 1 && Math.abs(sums[at] - number(last, at)) < 1e-9 * Math.abs(sums[at]));
+                terms[at] >= termsMin
+                    && Math.abs(sums[at] - number(last, at)) < 1e-9 * Math.abs(sums[at]));
   }
 
   /** Each field has two readings, with a decimal point and with a comma. Other text counts as 0. */
@@ -188,9 +197,32 @@ final class Footer implements Lines {
     return digits == null ? 0 : Double.parseDouble(digits);
   }
 
-  private boolean dropEnd() {
+  /** Whether the first line that the job calls its footer has no sign of being one. */
+  private boolean mayBeRow(Line line) throws IOException {
+    int columns = header.names().size();
+    boolean followsRows = held.getFirst().line.width() > 0;
+    if (!followsRows
+        || (line.size() < columns && !layout.isSpreadsheet() && !options.shortRows())
+        || SUMMARY.matcher(firstText(line)).find()) {
+      return false;
+    }
+    List<Line> rows =
+        layout.sample().stream()
+            .filter(row -> row.number() > header.line() && row.number() < line.number())
+            .filter(row -> row.width() > 0)
+            .toList();
+    // The first column has the label of totals. A number there is an id, and a sum by chance.
+    return header.resembles(line, rows) && !hasSum(line, header.first() + (columns > 1 ? 1 : 0), 1);
+  }
+
+  private boolean dropEnd() throws IOException {
     Line note = firstNote();
-    if (note != null) {
+    if (note != null && options.footer() != LoadOptions.FIND_FOOTER && mayBeRow(note)) {
+      notes.add(
+          WarningCode.LOAD_FOOTER.prefix()
+              + "line %d looks like a row, but is skipped because of \"footer: %d\" in \"load\". The file may be incomplete, or have no footer."
+                  .formatted(note.number(), options.footer()));
+    } else if (note != null) {
       notes.add(
           (options.footer() == LoadOptions.FIND_FOOTER
                   ? WarningCode.LOAD_FOOTER.prefix()

@@ -297,7 +297,7 @@ record Header(
   }
 
   /** Whether the line has text above at least one column of numbers or dates. */
-  private static boolean isConfirmed(Line header, List<Line> rows) {
+  static boolean isConfirmed(Line header, List<Line> rows) {
     return confirmations(header, rows) > 0;
   }
 
@@ -306,6 +306,26 @@ record Header(
         .filter(at -> shape(header, at) == Shape.TEXT && shape(rows, at).compareTo(Shape.TEXT) > 0)
         .limit(2)
         .count();
+  }
+
+  /** Whether each field of the line is of a kind that its column has in these rows. */
+  boolean resembles(Line line, List<Line> rows) {
+    int end = first + names.size();
+    for (int at = first; at < end; at++) {
+      int column = at;
+      Shape own = shape(line, at);
+      Shape usual = shape(rows, at);
+      if (own == Shape.EMPTY
+          ? rows.stream().noneMatch(row -> shape(row, column) == Shape.EMPTY)
+          : (usual.compareTo(Shape.TEXT) > 0 && usual != own)) {
+        return false;
+      }
+    }
+    // One or two texts can be any sentence.
+    return line.width() <= end
+        && (filled(line) > 2
+            || IntStream.range(first, end)
+                .anyMatch(at -> shape(line, at).compareTo(Shape.TEXT) > 0));
   }
 
   private static boolean looksLikeRow(Line header, List<Line> rows) {

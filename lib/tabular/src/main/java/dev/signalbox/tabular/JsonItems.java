@@ -28,13 +28,18 @@ final class JsonItems implements Lines {
 
   /** {@code path} leads through objects to the array, and is empty for the whole file. */
   JsonItems(Reader text, String path) throws IOException {
+    this.in = JSON.createParser(withoutMark(text));
+    this.path = path;
+  }
+
+  /** Skips a byte order mark. */
+  static Reader withoutMark(Reader text) throws IOException {
     PushbackReader unmarked = new PushbackReader(text);
     int first = unmarked.read();
     if (first >= 0 && first != '\ufeff') {
       unmarked.unread(first);
     }
-    this.in = JSON.createParser(unmarked);
-    this.path = path;
+    return unmarked;
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.signalbox.tabular;
 
+import dev.signalbox.core.codec.StrictGzip;
 import dev.signalbox.core.job.FileFormat;
 import dev.signalbox.core.text.Quoting;
 import java.io.BufferedInputStream;
@@ -14,7 +15,6 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.Optional;
-import java.util.zip.GZIPInputStream;
 
 /** Reads a possibly gzipped file as text, detecting its encoding. */
 public final class TextFile {
@@ -71,7 +71,7 @@ public final class TextFile {
       in.mark(2);
       boolean gzip = startsWith(in.readNBytes(2), "1f8b");
       in.reset();
-      return gzip ? new GZIPInputStream(in, 1 << 16) : in;
+      return gzip ? new StrictGzip(in) : in;
     } catch (IOException e) {
       in.close();
       throw e;

@@ -2,10 +2,12 @@ package dev.signalbox.tabular;
 
 import dev.signalbox.core.job.FileFormat;
 import dev.signalbox.core.job.LoadOptions;
+import dev.signalbox.core.warning.WarningCode;
 import dev.signalbox.tabular.Line.Form;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -17,6 +19,10 @@ public final class TextRows {
   private final FileLayout layout;
   private final LoadOptions options;
   private final Header header;
+
+  /** The fields of a line that repeats the header, as joined files have; empty if none can. */
+  private final String[] repeated;
+
   private final Set<String> notes = new LinkedHashSet<>();
 
   public TextRows(FileLayout layout, FileFormat format) throws IOException {
@@ -27,11 +33,40 @@ public final class TextRows {
     this.layout = layout;
     this.options = format.options();
     this.header = layout.header(sample, format);
+    this.repeated = layout.keys().isPresent() ? new String[0] : headerFields(sample, header);
     notes.addAll(layout.notes());
     if (header.titles() > 0) {
       notes.add("The header is on line " + header.line() + ". The lines before it are skipped.");
     }
     notes.addAll(header.notes());
+  }
+
+  private static String[] headerFields(List<Line> sample, Header header) {
+    Line own =
+        sample.stream().filter(line -> line.number() == header.line()).findAny().orElse(null);
+    if (header.names().size() > 1) {
+      return own == null ? header.names().toArray(String[]::new) : own.texts();
+    }
+    // A single column of texts can have its own name as a value.
+    List<Line> rows =
+        sample.stream()
+            .filter(line -> own != null && line.number() > own.number())
+            .filter(line -> !hasFields(line, own.texts()))
+            .toList();
+    return (own != null && Header.isConfirmed(own, rows)) ? own.texts() : new String[0];
+  }
+
+  /** Each joined file can start with a byte order mark, after which quotes stay in the field. */
+  private static boolean hasFields(Line line, String[] fields) {
+    int size = fields.length;
+    if (size == 0
+        || line.size() != size
+        || !Arrays.equals(line.texts(), 1, size, fields, 1, size)) {
+      return false;
+    }
+    String first = line.texts()[0];
+    return first.equals(fields[0])
+        || (first.startsWith("\ufeff") && first.replaceAll("[\ufeff\"]", "").equals(fields[0]));
   }
 
   public List<String> names() {
@@ -56,12 +91,29 @@ public final class TextRows {
   public Lines open() throws IOException {
     Lines all = layout.lines().open();
     Lines body = layout.keys().isPresent() ? all : new Footer(all, layout, header, options, notes);
+    boolean skipsHeaders = options.infers() && options.footer() != 0;
     return new Lines() {
+      private boolean noted;
+
+      private boolean isSkippedHeader(Line line) {
+        boolean repeats = hasFields(line, repeated);
+        if (repeats && !noted) {
+          noted = true;
+          notes.add(
+              skipsHeaders
+                  ? "Line %d repeats the header. Such lines are skipped.".formatted(line.number())
+                  : WarningCode.LOAD_HEADER.prefix()
+                      + "line %d repeats the header, and is loaded as a row."
+                          .formatted(line.number()));
+        }
+        return repeats && skipsHeaders;
+      }
+
       @Override
       public @Nullable Line next() throws IOException {
         try {
           Line each = body.next();
-          while (each != null && !isRow(each)) {
+          while (each != null && (!isRow(each) || isSkippedHeader(each))) {
             each = body.next();
           }
           return each == null ? null : fields(each);

@@ -117,15 +117,15 @@ public final class CopyKeys {
     STORED.text(Name.FORMAT, LoadKeys.FORMATS, "The format of a file whose name does not show it.");
     STORED.text(
         Name.DELIMITER,
-        LoadKeys.DELIMITERS,
+        LoadKeys.delimiters(_ -> false),
         "The character between the fields of a CSV or TSV file, or `tab`.");
     STORED.text(
         Name.DECIMAL,
-        LoadKeys.DECIMALS,
+        LoadKeys.decimals(_ -> false),
         "The decimal separator of a CSV or TSV file: `\".\"` or `\",\"`. It must differ from the delimiter.");
     STORED.text(
         Name.ENCODING,
-        LoadKeys.encodings(Charset::canEncode),
+        LoadKeys.encodings(_ -> false, Charset::canEncode),
         "The encoding of a text file, instead of UTF-8. A character that it lacks fails the copy.");
     STORED.text(
         Name.ENCRYPT,

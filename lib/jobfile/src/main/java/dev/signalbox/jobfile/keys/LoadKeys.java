@@ -48,13 +48,6 @@ final class LoadKeys {
       Type.text("text", Bounds::isName, "the name of a connection");
   static final Type<String> FORMATS =
       Type.oneOf(Stream.of(FileKind.values()).map(FileKind::word).toList());
-  static final Type<String> DELIMITERS =
-      Type.text(
-          "text",
-          text -> text.matches("tab|\\\\t|[^\"\\r\\n\\p{Alnum}\\x00\\x{10000}-\\x{10ffff}]"),
-          "one character such as \";\", or tab");
-  static final Type<String> DECIMALS =
-      Type.text("text", text -> text.matches("[.,]"), "\".\" or \",\"");
 
   private static final int COLUMNS_MAX = 2_000;
   private static final int NAME_BYTES_MAX = 512;
@@ -85,7 +78,9 @@ final class LoadKeys {
         "`true` reads a [directory of Spark or Hive](copying.md#directories-of-spark-and-hive), with its partition columns. `false` only turns off the warning about them.");
     STORED.flag(
         Name.ALLOW_EMPTY,
-        "`true` takes a pattern without matches, or a missing file, as an [empty input](copying.md#empty-input).");
+        "`true` takes a pattern without matches, or a missing or blank file, as an [empty input](copying.md#empty-input).");
+    STORED.flag(
+        Name.PARTIAL, "`true` turns off the warning that the list in `items` has more pages.");
     STORED.text(
         Name.NAME_COLUMN,
         Type.text(NAME_BYTES_MAX),
@@ -115,21 +110,21 @@ final class LoadKeys {
       TABLE
           .key(
               "delimiter",
-              DELIMITERS,
+              delimiters(LoadKeys::hasReference),
               "The character between the fields of a CSV or TSV file, or `tab`.")
           .from(load -> load.format.delimiter().replace("\t", "tab"));
   private static final Key<Load, String> ENCODING =
       TABLE
           .key(
               "encoding",
-              encodings(_ -> true),
+              encodings(LoadKeys::hasReference, _ -> true),
               "The encoding of a file that is not UTF-8 or UTF-16, such as `windows-1252`.")
           .from(load -> load.format.encoding());
   private static final Key<Load, String> DECIMAL =
       TABLE
           .key(
               "decimal",
-              DECIMALS,
+              decimals(LoadKeys::hasReference),
               "The decimal separator: `\".\"` or `\",\"`. The other one can separate thousands.")
           .from(load -> load.format.decimal());
   private static final Key<Load, List<String>> DATE_FORMAT =
@@ -137,7 +132,7 @@ final class LoadKeys {
           .key(
               "date-format",
               Type.oneOrMore(
-                  pattern -> isDateFormat(pattern.text()),
+                  each -> hasReference(each.text()) || FileFormat.isDateFormat(each.text()),
                   "formats with a year, a month and a day, such as \"%d.%m.%Y\" or \"%m/%d/%Y %I:%M %p\""),
               "How dates and timestamps are written if not in ISO 8601, with the [directives](copying.md#dates) of `strptime`.")
           .from(load -> load.format.dateFormats());
@@ -247,13 +242,28 @@ final class LoadKeys {
 
   private LoadKeys() {}
 
-  static Type<String> encodings(Predicate<Charset> usable) {
+  private static boolean hasReference(String text) {
+    return Bounds.bytes(text) <= NAME_BYTES_MAX && text.matches(".*\\$\\{.+}.*");
+  }
+
+  /** {@code others} accepts further texts. */
+  static Type<String> delimiters(Predicate<String> others) {
+    return Type.text(
+        "text", others.or(FileFormat::isDelimiter), "one character such as \";\", or tab");
+  }
+
+  static Type<String> decimals(Predicate<String> others) {
+    return Type.text("text", others.or(text -> text.matches("[.,]")), "\".\" or \",\"");
+  }
+
+  static Type<String> encodings(Predicate<String> others, Predicate<Charset> usable) {
     return Type.text(
         "text",
-        name ->
-            name.matches("\\p{Alnum}[\\w.:+-]{0,40}")
-                && Charset.isSupported(name)
-                && usable.test(Charset.forName(name)),
+        others.or(
+            name ->
+                FileFormat.isEncodingName(name)
+                    && Charset.isSupported(name)
+                    && usable.test(Charset.forName(name))),
         "the name of an encoding, such as windows-1252, iso-8859-2 or shift_jis");
   }
 
@@ -269,14 +279,6 @@ final class LoadKeys {
                         && all.text().equals("text")
                     ? Optional.of(Map.of(FileFormat.OTHER_COLUMNS, "text"))
                     : named.parser().apply(fields, key));
-  }
-
-  private static boolean isDateFormat(String pattern) {
-    return pattern.length() <= 100
-        && pattern.matches("(%[YymdHIMSfbBpz%]|[^%])+")
-        && Stream.of("[Yy]", "[mbB]", "d").allMatch(part -> pattern.matches(".*%" + part + ".*"))
-        && pattern.contains("%I") == pattern.contains("%p")
-        && (pattern.matches(".*%[HI].*") || !pattern.matches(".*%[MSfz].*"));
   }
 
   private static Type<Map<String, String>> byColumn(Predicate<String> isValue, String form) {
@@ -337,25 +339,26 @@ final class LoadKeys {
     return new Load(
         file,
         new FileFormat(
-            DELIMITER.get(map).replaceFirst("tab|\\\\t", "\t"),
-            ENCODING.get(map),
-            DECIMAL.get(map),
-            DATE_FORMAT.get(map),
-            SKIP.find(map).orElse(FileFormat.FIND_HEADER),
-            NAMES.get(map),
-            TYPES.get(map),
-            (ITEMS.isIn(map) ? ITEMS : SHEET).get(map),
-            new LoadOptions(
-                NULLS.get(map),
-                FOOTER.find(map).orElse(LoadOptions.FIND_FOOTER),
-                RANGE.get(map),
-                COLUMNS.get(map),
-                RENAME.get(map),
-                MERGED.get(map),
-                SHORT_ROWS.get(map),
-                QUOTES.get(map),
-                false),
-            keys));
+                FileFormat.delimiterOf(DELIMITER.get(map)),
+                ENCODING.get(map),
+                DECIMAL.get(map),
+                DATE_FORMAT.get(map),
+                SKIP.find(map).orElse(FileFormat.FIND_HEADER),
+                NAMES.get(map),
+                TYPES.get(map),
+                (ITEMS.isIn(map) ? ITEMS : SHEET).get(map),
+                new LoadOptions(
+                    NULLS.get(map),
+                    FOOTER.find(map).orElse(LoadOptions.FIND_FOOTER),
+                    RANGE.get(map),
+                    COLUMNS.get(map),
+                    RENAME.get(map),
+                    MERGED.get(map),
+                    SHORT_ROWS.get(map),
+                    QUOTES.get(map),
+                    false),
+                keys)
+            .withReferences());
   }
 
   private static void rejectUnused(FileKind kind, Fields map, FileKeys keys) {

@@ -236,6 +236,13 @@ public final class StrictReferences {
                 Use.VARIABLES_ONLY;
             case "load.",
                 "load.file",
+                "load.delimiter",
+                "load.encoding",
+                "load.decimal",
+                "load.date-format",
+                "load.sheet",
+                "load.items",
+                "load.member",
                 "into.table",
                 "into.schema",
                 "replicate.table",
