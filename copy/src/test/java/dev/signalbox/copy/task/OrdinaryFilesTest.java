@@ -250,6 +250,15 @@ class OrdinaryFilesTest {
   }
 
   @Test
+  void aColumnThatHoldsNanosecondsKeepsThem() throws Exception {
+    String url = "sqlite:" + dir.resolve("a.db");
+    copies.sql(url, "create table t(seen timestamp)");
+    copies.load(write("a.csv", "seen~2026-12-02 10:00:00.1234567"), url, "t", Mode.APPEND);
+    assertThat(copies.sql(url, "select seen || '' from t").getFirst()).contains(".1234567");
+    assertThat(copies.warnings()).isEmpty();
+  }
+
+  @Test
   void declaredNumberDoesNotMixCurrenciesOrGuessAtOtherText() {
     assertThatThrownBy(() -> load("types=p:double", "p~$1~€2", Mode.REPLACE))
         .hasMessageContaining("another currency");
