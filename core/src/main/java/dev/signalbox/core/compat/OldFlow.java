@@ -15,8 +15,10 @@ import dev.signalbox.core.run.RunDetails;
 import dev.signalbox.core.run.RunEvent;
 import dev.signalbox.core.run.TaskState;
 import dev.signalbox.core.validation.SpecCheck;
+import dev.signalbox.core.warning.Warning;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -37,7 +39,10 @@ final class OldFlow {
     }
 
     @Override
-    public void checkLocations(Map<String, String> params, Resolver inputs) {}
+    public Optional<Warning> checkLocations(
+        Map<String, String> params, Resolver inputs, JobSpec job) {
+      return Optional.empty();
+    }
 
     @Override
     public boolean recordsWarnings() {

@@ -48,7 +48,7 @@ import org.jspecify.annotations.Nullable;
  * A compact, cacheable summary of a run's purpose and outcome.
  *
  * @param family the earlier runs in its tree of retries
- * @param partial whether the run leaves out tasks that have not succeeded
+ * @param partial whether the run leaves out tasks that have not succeeded, or its file has no rows
  */
 public record Work(
     RunId id,
@@ -159,14 +159,16 @@ public record Work(
 
   public static Work of(Run run) {
     Origin origin = run.submission().origin();
+    Purpose purpose = purpose(run);
     return new Work(
         run.id(),
         origin.retried(),
         origin.details().carryover().runs(),
         run.state(),
         run.submission().cause(),
-        origin.scope() == Origin.Scope.PART,
-        purpose(run),
+        origin.scope() == Origin.Scope.PART
+            || (purpose.kind() == Kind.REGISTERED && origin.retried() == null && hasEmptyFile(run)),
+        purpose,
         effects(run, tookFile(run)));
   }
 
@@ -304,6 +306,20 @@ public record Work(
     }
     return new Effects(
         started, advanced, Teardowns.unreleased(run), Teardowns.released(run), declined, tookFile);
+  }
+
+  /** Such a file corrects nothing: it may be an upload that has failed at its start. */
+  private static boolean hasEmptyFile(Run run) {
+    return run.submission().values().has(ValueNames.FILE_VERSION)
+        && IntStream.range(0, run.tasks().size())
+            .filter(
+                task ->
+                    run.taskSpec(task).action() instanceof Action.Copy copy
+                        && copy.target().loads())
+            .mapToObj(task -> run.values(task).text("rows").orElse(""))
+            .distinct()
+            .toList()
+            .equals(List.of("0"));
   }
 
   private static boolean tookFile(Run run) {

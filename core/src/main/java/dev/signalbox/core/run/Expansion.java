@@ -29,6 +29,7 @@ import dev.signalbox.core.value.Items;
 import dev.signalbox.core.value.TypedValue;
 import dev.signalbox.core.value.ValueType;
 import dev.signalbox.core.value.Values;
+import dev.signalbox.core.warning.Warning;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -306,7 +307,7 @@ final class Expansion {
     Assets assets = one.callsInlineJob() ? Assets.NONE : registered.spec().assets();
     long size = assets.bytes() + TaskSize.ofTexts(params.encoded().values());
     boolean repeated = TaskDisplay.isInLaterItem(run.spec(), index);
-    for (TaskSpec written : registered.spec().tasks()) {
+    for (TaskSpec written : checkedTasks(registered.spec(), call, inputs)) {
       TaskSpec task = repeated ? TaskDisplay.withoutDescriptions(written) : written;
       expanded.add(
           within(one, context.rules().recoveryOf(task).withJobTimeout(task, registered.spec())));
@@ -329,6 +330,25 @@ final class Expansion {
         .with(TaskOption.INLINE_JOB, List.of())
         .withNeeds(expanded.stream().map(TaskSpec::name).toArray(String[]::new))
         .withWhen(new Trigger(TriggerRule.NONE_FAILED, ""));
+  }
+
+  /** The job's tasks, with a warning if a null has widened a location in its parameters. */
+  private List<TaskSpec> checkedTasks(JobSpec job, Action.NestedJob call, Resolver inputs)
+      throws ExpansionFailure {
+    try {
+      Optional<Warning> widened = context.rules().flow().checkLocations(call.params(), inputs, job);
+      return widened.isEmpty()
+          ? job.tasks()
+          : job.tasks().stream()
+              .map(
+                  task ->
+                      KnownFiles.hasLocations(task)
+                          ? PythonHazards.with(task, widened.get())
+                          : task)
+              .toList();
+    } catch (ExpressionException e) {
+      throw new ExpansionFailure(context.rules().texts().of(e));
+    }
   }
 
   /** An inline job has the name, and so the namespace, the assets and the window of its caller. */
@@ -356,7 +376,6 @@ final class Expansion {
     JobSpec job = registered.spec();
     try {
       Submission alone = Submission.of(job).withParams(inputs.texts(call.params()));
-      context.rules().flow().checkLocations(call.params(), inputs);
       if (registered.scheduled() && context.rules().flow().passesWindows()) {
         alone = alone.withWindowOf(inputs.values().texts());
       }

@@ -14,8 +14,11 @@ import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.validation.SpecCheck;
 import dev.signalbox.core.validation.TaskSize;
+import dev.signalbox.core.warning.Warning;
+import dev.signalbox.core.warning.WarningCode;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 
@@ -185,18 +188,33 @@ public class FlowRules {
     return loop.get(TaskOption.TYPED_VALUES) ? FanOut.mayStartReference(item) : item.contains("${");
   }
 
-  /** The nested job sees only the finished text, so it cannot tell that a null has widened it. */
-  public void checkLocations(Map<String, String> params, Resolver inputs)
+  /**
+   * A nested job sees only the finished text, so it cannot tell that a null has widened it. Fails
+   * if the job may remove files, and otherwise returns the warning for its tasks.
+   */
+  public Optional<Warning> checkLocations(Map<String, String> params, Resolver inputs, JobSpec job)
       throws ExpressionException {
-    for (String text : new TreeMap<>(params).values()) {
+    for (Map.Entry<String, String> param : new TreeMap<>(params).entrySet()) {
+      String text = param.getValue();
       if (Location.isWrittenAsRemote(text) && text.contains("/") && !text.contains(" ${")) {
         for (EmptyName name : EmptyName.in(text, inputs)) {
-          if (name.isNull()) {
+          if (name.isNull() && job.tasks().stream().anyMatch(FlowRules::mayRemoveFiles)) {
             throw new ExpressionException(name.message());
+          } else if (name.isNull()) {
+            return Optional.of(
+                WarningCode.PATH_EMPTY_VALUE.of(
+                    "a null has made the location in the parameter %s select more than it names"
+                        .formatted(param.getKey())));
           }
         }
       }
     }
+    return Optional.empty();
+  }
+
+  private static boolean mayRemoveFiles(TaskSpec task) {
+    return task.action() instanceof Action.JobCall
+        || (task.action() instanceof Action.Extension own && own.removesFiles());
   }
 
   /** Whether the tasks after a loop without items get the artifacts from before it. */

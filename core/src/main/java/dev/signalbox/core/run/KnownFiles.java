@@ -8,6 +8,7 @@ import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.ListedFile;
 import dev.signalbox.core.job.Location;
 import dev.signalbox.core.job.RunLimits;
+import dev.signalbox.core.job.TaskGraph;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.text.JsonArray;
@@ -22,6 +23,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
@@ -30,12 +32,14 @@ import java.util.stream.Stream;
  *
  * @param trigger the file that started the run, also for the tasks of nested jobs
  * @param watched the pattern that has found that file; empty if unknown
- * @param inTurn whether all files that arrived before it have had their runs, and no later one
+ * @param inTurn whether the task's files have arrived after all that earlier runs have loaded
  * @param loaded if the task moves files, what upstream loads have read
  * @param seen the same for upstream listings and copies
  * @param written the output {@link #WRITTEN} of each upstream task
  * @param wanted the names of the task's own lists that another task needs
  * @param resumes whether an earlier attempt or run may have done a part of the task's work
+ * @param afterProgram whether a program, which can write any file, has run since an upstream load
+ * @param timeoutMs the shorter timeout of the task and its run; 0 for none
  */
 public record KnownFiles(
     ListedFile trigger,
@@ -45,7 +49,9 @@ public record KnownFiles(
     Reads seen,
     List<String> written,
     List<String> wanted,
-    boolean resumes) {
+    boolean resumes,
+    boolean afterProgram,
+    long timeoutMs) {
   /** The outputs {@link #FILES} and {@link #PATTERN} of some tasks. */
   public record Reads(List<String> lists, List<String> patterns) {
     public static final Reads NONE = new Reads(List.of(), List.of());
@@ -88,20 +94,62 @@ public record KnownFiles(
         ListedFile.of(
             params.text("file").orElse(""), params.text(ValueNames.FILE_VERSION).orElse(""));
     boolean triggered = !trigger.version().isEmpty();
-    boolean retry = run.submission().origin().retried() != null;
-    RunLimits limits = run.spec().limits();
     var known =
         new KnownFiles(
             trigger,
             triggered ? watched.get() : "",
-            triggered && !retry && limits.atMost() == 1 && !limits.key().contains("${"),
+            isInTurn(run, own, triggered),
             new Reads(new ArrayList<>(), new ArrayList<>()),
             new Reads(new ArrayList<>(), new ArrayList<>()),
             new ArrayList<>(),
             wanted(run, task),
-            retry || run.task(task).attempts().size() > 1);
+            isRetry(run) || run.task(task).attempts().size() > 1,
+            moves(own) && loadBeforeProgram(run.spec().tasks(), task).isPresent(),
+            LongStream.of(own.timeoutMs(), run.spec().timeoutMs())
+                .filter(ms -> ms > 0)
+                .min()
+                .orElse(0));
     addUpstream(run, task, known);
     return Optional.of(known);
+  }
+
+  private static boolean isRetry(Run run) {
+    return run.submission().origin().retried() != null;
+  }
+
+  private static boolean isInTurn(Run run, TaskSpec own, boolean triggered) {
+    RunLimits limits = run.spec().limits();
+    if (triggered) {
+      return !isRetry(run) && limits.atMost() == 1 && !limits.key().contains("${");
+    }
+    // A reference may select the files of an earlier day, and a loop has its own order.
+    boolean earlier =
+        (isRetry(run) || run.submission().cause() == Cause.BACKFILL)
+            && Location.textsOf(own).getFirst().contains("${");
+    return !earlier && !own.fanOut().isOfItem() && own.parent().isEmpty();
+  }
+
+  /** An upstream load after which a script or Python can run before the task starts. */
+  public static Optional<TaskSpec> loadBeforeProgram(TaskGraph tasks, int task) {
+    BitSet upstream = tasks.upstream(task);
+    BitSet programs = new BitSet();
+    upstream.stream().filter(at -> isProgram(tasks.get(at))).forEach(programs::set);
+    return upstream.stream()
+        .filter(at -> !programs.isEmpty() && loads(tasks.get(at)))
+        .filter(
+            at -> {
+              BitSet later = (BitSet) programs.clone();
+              later.andNot(tasks.upstream(at));
+              return !later.isEmpty();
+            })
+        .mapToObj(tasks::get)
+        .findFirst();
+  }
+
+  private static boolean isProgram(TaskSpec task) {
+    return task.action() instanceof Action.Command
+        || task.action() instanceof Action.Script
+        || task.action() instanceof Action.PythonProgram;
   }
 
   private static void addUpstream(Run run, int task, KnownFiles known) {
@@ -134,6 +182,9 @@ public record KnownFiles(
                 Reads reads = loads(run.taskSpec(at)) ? known.loaded : known.seen;
                 Optional.of(list).filter(matters).ifPresent(reads.lists::add);
                 outputs.text(PATTERN).ifPresent(reads.patterns::add);
+              } else if (moves(own) && isRetry(run) && loads(run.taskSpec(at))) {
+                // The reused load is from release 0.6, which kept no list.
+                known.seen.patterns.add(Location.textsOf(run.taskSpec(at)).getFirst());
               }
             });
   }
@@ -157,7 +208,7 @@ public record KnownFiles(
     return list -> names.stream().anyMatch(list::contains);
   }
 
-  private static boolean hasLocations(TaskSpec task) {
+  static boolean hasLocations(TaskSpec task) {
     return Location.textsOf(task).stream().anyMatch(text -> text.length() > 1);
   }
 
@@ -226,7 +277,8 @@ public record KnownFiles(
     out.string(watched).bool(inTurn);
     List.of(loaded.lists, loaded.patterns, seen.lists, seen.patterns, written, wanted)
         .forEach(list -> out.strings(list, list.size()));
-    return Base64.getEncoder().encodeToString(out.bool(resumes).toByteArray());
+    out.bool(resumes).bool(afterProgram).varint(timeoutMs);
+    return Base64.getEncoder().encodeToString(out.toByteArray());
   }
 
   /** An older server sends nothing. Then the task's parameters, after this prefix, must do. */
@@ -239,7 +291,7 @@ public record KnownFiles(
               params.getOrDefault(at + "file", ""),
               params.getOrDefault(at + ValueNames.FILE_VERSION, ""));
       return new KnownFiles(
-          trigger, "", false, Reads.NONE, Reads.NONE, List.of(), List.of(), false);
+          trigger, "", false, Reads.NONE, Reads.NONE, List.of(), List.of(), false, false, 0);
     }
     ByteReader in = new ByteReader(Base64.getDecoder().decode(text));
     return new KnownFiles(
@@ -250,6 +302,8 @@ public record KnownFiles(
         new Reads(in.strings(), in.strings()),
         in.strings(),
         in.strings(),
-        in.bool());
+        in.bool(),
+        in.bool(),
+        in.varint());
   }
 }

@@ -15,6 +15,7 @@ public final class Polls {
     boolean empty =
         run.submission().cause() == Cause.SCHEDULE
             && run.state() == RunState.SUCCEEDED
+            && RunMetadata.warnings(run).isEmpty()
             && IntStream.range(0, run.tasks().size()).anyMatch(task -> sends(run, task))
             && IntStream.range(0, run.tasks().size()).allMatch(task -> hasDoneNothing(run, task));
     return empty ? Cause.EMPTY_POLL : run.submission().cause();

@@ -6,6 +6,8 @@ import dev.signalbox.core.warning.Warning;
 import dev.signalbox.core.warning.WarningCode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /** The warnings for a task of a job that was compiled from Python and differs from it. */
 final class PythonHazards {
@@ -16,6 +18,13 @@ final class PythonHazards {
   private static final String ITEM = "loop_item";
 
   private PythonHazards() {}
+
+  /** Makes any task raise a warning that is known before it starts, as the compiler does. */
+  static TaskSpec with(TaskSpec task, Warning warning) {
+    Map<String, String> env = new TreeMap<>(task.env());
+    env.merge(VARIABLE, warning.code() + ": " + warning.text(), (old, own) -> old + "\n" + own);
+    return task.withEnv(env);
+  }
 
   static List<Warning> of(Run run, int task) {
     TaskSpec spec = run.taskSpec(task);

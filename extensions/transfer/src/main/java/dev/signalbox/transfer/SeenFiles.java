@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  *
  * <p>The stored form is {@code 1}, and then {@code ,HASH} for each reported file, {@code
  * ,HASH:TIME} for one that is not yet reported, and {@code ,HASH!TIME} for one that has
- * disappeared.
+ * disappeared. Notes have that last form too, so they expire alike, and older workers keep them.
  */
 final class SeenFiles {
   /** So that a mount which is empty for a while does not make all its files new. */
@@ -32,6 +32,13 @@ final class SeenFiles {
   private static final String GONE = "!";
 
   private final SortedMap<String, String> marks = new TreeMap<>();
+  private final List<Item> returned = new ArrayList<>();
+
+  /** The mark for what the last listing has missed or reported. It is later than all others. */
+  private String gone = "";
+
+  /** Whether the notes of {@link #lastReport} are needed, and displace no file. */
+  private boolean notesReports;
 
   SeenFiles(String stored) throws IOException {
     String[] entries = stored.split(",", -1);
@@ -76,9 +83,24 @@ final class SeenFiles {
     String now = Long.toString(nowMs, Character.MAX_RADIX);
     List<Item> ready = new ArrayList<>();
     marks.clear();
+    long lastMs =
+        before.values().stream()
+            .filter(mark -> mark.startsWith(GONE))
+            .mapToLong(SeenFiles::timeMs)
+            .max()
+            .orElse(0);
+    gone = GONE + Long.toString(Math.max(nowMs, lastMs + 1), Character.MAX_RADIX);
     for (Item file : listing) {
       String id = file.id();
       String mark = Objects.requireNonNullElse(before.remove(id), PENDING + now);
+      String other = mark.startsWith(GONE) ? before.get(lastReport(file)) : null;
+      if (other != null && timeMs(other) >= timeMs(mark)) {
+        // Another version has had a run since this one left, so the file has changed back.
+        before.put(restored(file), other);
+        mark = PENDING + now;
+      } else if (mark.startsWith(GONE)) {
+        returned.add(file);
+      }
       marks.put(id, mark.startsWith(GONE) ? "" : mark);
       if (mark.startsWith(PENDING) && Math.max(0, nowMs - timeMs(mark)) >= settleMs) {
         ready.add(file);
@@ -86,14 +108,35 @@ final class SeenFiles {
     }
     before.forEach(
         (id, old) -> {
-          String mark = old.isEmpty() ? GONE + now : old;
+          String mark = old.isEmpty() ? gone : old;
           if (mark.startsWith(GONE)
               && nowMs - timeMs(mark) < GONE_MS_MAX
               && marks.size() < ENTRIES_MAX) {
             marks.put(id, mark);
           }
         });
+    notesReports = !before.isEmpty() && marks.size() + ready.size() < ENTRIES_MAX / 2;
     return ready;
+  }
+
+  /** The key of the note with the time at which a version of the file was last reported. */
+  private static String lastReport(Item file) {
+    return hash("reported " + file.path());
+  }
+
+  /** The key of the note for a version that has come back after another. */
+  private static String restored(Item file) {
+    return hash("restored " + file.id());
+  }
+
+  /** A restored version needs a new id, because the cluster drops an event that it has had. */
+  String eventId(Item file) {
+    return file.id() + marks.getOrDefault(restored(file), "");
+  }
+
+  /** The files that the last listing has found again, unchanged. */
+  List<Item> returned() {
+    return returned;
   }
 
   /**
@@ -123,6 +166,9 @@ final class SeenFiles {
 
   void reported(Item file) {
     marks.put(file.id(), "");
+    if (notesReports) {
+      marks.put(lastReport(file), gone);
+    }
   }
 
   String stored() {

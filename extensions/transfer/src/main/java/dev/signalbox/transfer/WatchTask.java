@@ -5,6 +5,7 @@ import dev.signalbox.core.run.KnownFiles;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.submission.TaskEvent;
 import dev.signalbox.core.text.JsonArray;
+import dev.signalbox.core.warning.WarningCode;
 import dev.signalbox.spi.connection.FileStore.Item;
 import dev.signalbox.spi.connection.OpenLocation;
 import dev.signalbox.spi.task.Setting;
@@ -75,6 +76,7 @@ public final class WatchTask implements TaskType {
         context.set(
             ROOT.name(), JsonArray.quoted(seen.useRoot(source.store().address(""), root, files)));
         List<Item> complete = seen.update(files, System.currentTimeMillis(), settleMs);
+        warnOfReturned(context, source, seen.returned());
         ready = send(context, source, seen.inOrderOfArrival(complete), seen);
       } else {
         // The listing as a whole must be unchanged, because a later task may read all its files.
@@ -89,6 +91,17 @@ public final class WatchTask implements TaskType {
     }
   }
 
+  /** A job may rely on getting no second run, but the content can differ. */
+  private static void warnOfReturned(TaskContext context, OpenLocation source, List<Item> files) {
+    // A bucket's version is a hash of the content.
+    if (!files.isEmpty() && source.store().settleMs().isPresent()) {
+      context.note(
+          WarningCode.FILE_UNREAD.prefix()
+              + "files that came back with their earlier size and time start no run: %d, such as %s; if one is a correction, give it a current time."
+                  .formatted(files.size(), source.text(files.getFirst().path())));
+    }
+  }
+
   /** Sends as many events as one attempt may, and returns whether those were all. */
   private static boolean send(
       TaskContext context, OpenLocation source, List<Item> files, SeenFiles seen)
@@ -100,7 +113,7 @@ public final class WatchTask implements TaskType {
           "{\"event\":%s,\"id\":\"%s\",\"fields\":{\"file\":%s,\"file_name\":%s,\"file_version\":\"%s\"}}"
               .formatted(
                   JsonArray.quoted(context.text(EVENT).orElseThrow()),
-                  file.id(),
+                  seen.eventId(file),
                   JsonArray.quoted(source.text(file.path())),
                   JsonArray.quoted(file.name()),
                   file.listedVersion());

@@ -24,6 +24,7 @@ import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -37,6 +38,7 @@ import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -51,6 +53,8 @@ class DeliveriesTest {
   private final Map<String, String> variables = new HashMap<>();
   private String root = "";
   private String settle = "0s";
+  private boolean afterProgram;
+  private long timeoutMs;
 
   private void put(String path, String content) throws IOException {
     Files.createDirectories(box.resolve(path).resolveSibling(""));
@@ -104,7 +108,9 @@ class DeliveriesTest {
                 Reads.NONE,
                 List.of(),
                 List.of(),
-                resumes)
+                resumes,
+                afterProgram,
+                timeoutMs)
             .encode());
   }
 
@@ -148,6 +154,63 @@ class DeliveriesTest {
 
   @ParameterizedTest
   @CsvSource({
+    "box:in/*.csv, in/a.csv, 1",
+    "box:in/a.csv, in/a.csv, 1",
+    "box:in/*.csv, in/rejects.csv, 2"
+  })
+  void aMoveWarnsAndTakesWhatTheRunsOwnProgramMayHaveWritten(String from, String own, int moved)
+      throws Exception {
+    put("in/a.csv", "1");
+    String files = load(from);
+    afterProgram = true;
+    know(NO_TRIGGER, List.of(files), from.contains("*") ? List.of(from) : List.of(), false);
+    put(own, "masked");
+
+    variables.put("SIGNALBOX_STRICT", "true");
+    assertThatThrownBy(() -> move(from)).hasMessageContaining("strict");
+    assertThat(contents("in")).hasSize(moved);
+    variables.remove("SIGNALBOX_STRICT");
+    Files.delete(directory.resolve("outputs"));
+    move(from);
+
+    assertThat(contents("done")).hasSize(moved).containsValue("masked");
+    assertThat(directory.resolve("outputs")).content().containsOnlyOnce("file.unread");
+  }
+
+  @Test
+  void aListMovesNoChangedFileEvenAfterAProgram() throws Exception {
+    put("in/a.csv", "1");
+    String files = load("box:in/*.csv");
+    afterProgram = true;
+    know(NO_TRIGGER, List.of(files), List.of("box:in/*.csv"), false);
+    put("in/a.csv", "corrected");
+
+    assertThatThrownBy(() -> move(files)).hasMessageContaining("has changed");
+  }
+
+  @Test
+  @Timeout(30)
+  void aWaitThatTheTimeoutHasNoRoomForEndsWithAWarning() throws Exception {
+    settle = "1h";
+    timeoutMs = 100;
+    know(NO_TRIGGER, List.of(), List.of(), false);
+    put("in/a.csv", "1");
+
+    move("box:in/a.csv");
+
+    assertThat(contents("done")).containsOnlyKeys("a.csv");
+    assertThat(directory.resolve("outputs")).content().contains("file.unfinished");
+  }
+
+  @Test
+  void theRunsFileMustExistEvenIfNoFilesAreAllowed() {
+    know(ListedFile.of("box:in/a.csv", "seen:x"), List.of(), List.of(), false);
+
+    assertThatThrownBy(() -> load("box:in/a.csv")).hasMessageContaining("does not exist");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
     "box:**/*.csv, true",
     "box:, true",
     "box:*, false",
@@ -179,7 +242,9 @@ class DeliveriesTest {
             Reads.NONE,
             List.of(),
             List.of(KnownFiles.WRITTEN),
-            false);
+            false,
+            false,
+            0);
     variables.put(KnownFiles.VARIABLE, known.encode());
 
     assertThatThrownBy(() -> move("box:in/", "if-exists", "fail")).hasMessageContaining("exists");
@@ -325,8 +390,8 @@ class DeliveriesTest {
         "watch-files",
         context("files", pattern, "event", "e", "seen", state.getOrDefault("seen", "")));
     for (String line : Files.readAllLines(directory.resolve("outputs"))) {
-      String[] parts = line.split(":=", 2);
-      state.put(parts[0], TypedValue.ofJson(parts[1]).text());
+      String[] parts = line.split(":?=", 2);
+      state.put(parts[0], line.contains(":=") ? TypedValue.ofJson(parts[1]).text() : parts[1]);
     }
     return TaskEvent.in(state).stream()
         .map(event -> event.fields().getOrDefault("file", ""))
@@ -353,6 +418,36 @@ class DeliveriesTest {
     } while ("false".equals(state.get("ready")));
 
     assertThat(started).as("seed " + seed).isEqualTo(arrived.stream().map("box:"::concat).toList());
+  }
+
+  /** Each word is what one check finds under a name: a version, or no file. */
+  @ParameterizedTest
+  @CsvSource({
+    "1 2 1 1 2 1, 1 2 1 2 1, false",
+    "1 - 2 - 1 - 1, 1 2 1, true",
+    "1 - 1 1, 1, true",
+    "1 1 2 - 3, 1 2 3, false"
+  })
+  void aVersionStartsARunUnlessItWasTheLastOfItsName(String found, String started, boolean warns)
+      throws Exception {
+    Map<String, String> state = new HashMap<>();
+    Map<String, String> versionsByEventId = new LinkedHashMap<>();
+    for (String version : found.split(" ", -1)) {
+      Files.deleteIfExists(box.resolve("a.csv"));
+      if (!version.equals("-")) {
+        put("a.csv", version);
+        Files.setLastModifiedTime(
+            box.resolve("a.csv"), FileTime.fromMillis(Long.parseLong(version)));
+      }
+      // The first result is lost after its events, as when one of several runs cannot start.
+      for (Map<String, String> each : List.of(new HashMap<>(state), state)) {
+        watch("box:*.csv", each);
+        TaskEvent.in(each).forEach(event -> versionsByEventId.put(event.id(), version));
+      }
+    }
+
+    assertThat(String.join(" ", versionsByEventId.values())).isEqualTo(started);
+    assertThat(state.containsKey("signalbox_warning")).isEqualTo(warns);
   }
 
   @Test

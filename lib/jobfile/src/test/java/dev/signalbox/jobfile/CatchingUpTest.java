@@ -55,10 +55,14 @@ class CatchingUpTest {
     assertThat(jobs.state.failures().count("job")).isEqualTo(unresolved);
   }
 
-  private void deliver(String file, int exitCode) {
+  private void start(String file) {
     var spec = jobs.state.jobs().get("job").orElseThrow().spec();
     var params = Map.of("file", file, "file_version", "seen:" + file);
     jobs.submit(new Submission(spec, params, 0, 0, Cause.MANUAL, "", Origin.ofVersion(1)));
+  }
+
+  private void deliver(String file, int exitCode) {
+    start(file);
     jobs.exit("load", exitCode);
   }
 
@@ -128,5 +132,23 @@ class CatchingUpTest {
     assertThat(jobs.state.alerts().outbox("ops").orElseThrow().gathering().incidents())
         .map(Incident::run)
         .containsExactly(1L, 3L);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "'mode: merge, key: id', 0, 1",
+    "'mode: merge, key: id', 2, 0",
+    "mode: replace, 0, 0"
+  })
+  void aFileWithoutRowsIsNoCorrection(String mode, String rows, int unresolved) {
+    jobs.register(
+        "{version: 2, name: job, params: {file: a.csv, file_version: ''}, tasks: {load: {load: '${params.file}', into: {table: t, %s}}}}"
+            .formatted(mode));
+    deliver("1.csv", 1);
+
+    start("1.csv");
+    jobs.output("load", "rows", rows);
+
+    assertThat(jobs.state.failures().count("job")).isEqualTo(unresolved);
   }
 }

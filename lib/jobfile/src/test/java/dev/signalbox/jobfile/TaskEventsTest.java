@@ -14,6 +14,8 @@ import dev.signalbox.core.schedule.ScheduleCommand;
 import dev.signalbox.core.schedule.Tick;
 import dev.signalbox.core.submission.TaskEvent;
 import dev.signalbox.core.text.JsonArray;
+import dev.signalbox.core.warning.Warning;
+import dev.signalbox.core.warning.WarningCode;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,6 +30,7 @@ class TaskEventsTest {
 
   private final JobDriver driver = new JobDriver();
   private final DatasetDriver data = new DatasetDriver(driver);
+  private List<Warning> warnings = List.of();
 
   /**
    * Simulates one scheduled run of the job "poll". Its task sends an event for each id, and outputs
@@ -44,7 +47,9 @@ class TaskEventsTest {
         Outcome.exited(0).with(Map.of("last", ids.length == 0 ? "" : ids[ids.length - 1]));
     List<TaskEvent> events =
         Stream.of(ids).map(id -> new TaskEvent(event, id, Map.of("n", id, "other", "x"))).toList();
-    var end = new AttemptCommand.ReportEnded(driver.key("poll"), outcome, 0, 0).sending(events);
+    var end =
+        new AttemptCommand.ReportEnded(driver.key("poll"), outcome.withWarnings(warnings), 0, 0)
+            .sending(events);
     driver.apply(end);
     driver.apply(end);
     return driver.run();
@@ -65,6 +70,13 @@ class TaskEventsTest {
 
   private Optional<String> stored() {
     return driver.state.taskStates().values(STATE).text("last");
+  }
+
+  @Test
+  void aPollWithAWarningIsListed() {
+    register("on: found");
+    warnings = List.of(WarningCode.FILE_UNREAD.of("a file came back"));
+    assertThat(Polls.listedCause(poll("found"))).isEqualTo(Cause.SCHEDULE);
   }
 
   @Test

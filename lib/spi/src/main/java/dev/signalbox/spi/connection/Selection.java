@@ -67,7 +67,7 @@ public final class Selection implements Closeable {
     if (!missing.isEmpty() && single.isEmpty()) {
       throw new IOException(isGone(missing.getFirst()));
     }
-    requireAny(allowsNone);
+    requireAny(allowsNone && missing.stream().allMatch(file -> file.version().isEmpty()));
     return files;
   }
 
@@ -130,17 +130,16 @@ public final class Selection implements Closeable {
           && anyMatches(scope.known().seen().patterns(), location)
           && !seen.contains(location + " ")
           && !seen.contains(location + " " + item.listedVersion())) {
-        scope
-            .log()
-            .accept(
-                WarningCode.FILE_UNREAD.prefix()
-                    + location
-                    + " has arrived or changed since an earlier task listed or copied its folder; move that task's \"files\" instead.");
+        warnOfUnread(location + (seen.isEmpty() ? " may have" : " has"));
       }
     } else if (location.equals(scope.known().trigger().location())) {
       problems.add(
           location
               + " has changed since it started this run; its new version gets a run of its own");
+    } else if (scope.known().afterProgram() && single.isPresent()) {
+      // Nothing tells the program's own file from a partner's, and release 0.6 moved both.
+      found.put(location, file);
+      warnOfUnread(location + " has");
     } else if (versions.containsKey(location)) {
       problems.add(
           location + " has changed since an earlier task had it; a new run takes its new version");
@@ -148,6 +147,15 @@ public final class Selection implements Closeable {
       followsLoad = true;
       scope.log().accept("Left " + location + ", which this run has not loaded.");
     }
+  }
+
+  private void warnOfUnread(String subject) {
+    scope
+        .log()
+        .accept(
+            WarningCode.FILE_UNREAD.prefix()
+                + subject
+                + " arrived or changed since an earlier task read its folder; to move only what was read, use that task's \"files\".");
   }
 
   private boolean isKnown(SelectedFile file) {
@@ -166,7 +174,7 @@ public final class Selection implements Closeable {
   }
 
   private void await() throws IOException {
-    var uploads = new Uploads(List.copyOf(found.values()), this::isKnown, scope.log());
+    var uploads = new Uploads(List.copyOf(found.values()), this::isKnown, scope);
     files.addAll(uploads.complete());
     for (SelectedFile file : uploads.changing()) {
       String text = file.location() + " keeps changing, so it may be an unfinished upload";

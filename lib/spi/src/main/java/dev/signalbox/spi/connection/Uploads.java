@@ -1,6 +1,7 @@
 package dev.signalbox.spi.connection;
 
 import dev.signalbox.core.text.Spans;
+import dev.signalbox.core.warning.WarningCode;
 import dev.signalbox.spi.connection.FileStore.Item;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -17,20 +18,25 @@ final class Uploads {
   /** A file such as a log never stops changing. */
   private static final int ROUNDS_MAX = 20;
 
-  private record Wait(SelectedFile file, long untilNs, int round) {}
+  /** {@code shortened} says that the wait ends before the file has settled. */
+  private record Wait(SelectedFile file, long untilNs, int round, boolean shortened) {}
 
+  private final Consumer<String> log;
   private final List<SelectedFile> complete = new ArrayList<>();
   private final List<SelectedFile> changing = new ArrayList<>();
   private final List<SelectedFile> vanished = new ArrayList<>();
 
   /** {@code vouched} tests whether the run already knows that a file is complete. */
-  Uploads(List<SelectedFile> files, Predicate<SelectedFile> vouched, Consumer<String> log)
+  Uploads(List<SelectedFile> files, Predicate<SelectedFile> vouched, FileScope scope)
       throws IOException {
+    log = scope.log();
+    // The wait must not fail a task whose file is complete, so it leaves half of the timeout.
+    long limitMs = scope.known().timeoutMs() == 0 ? Long.MAX_VALUE : scope.known().timeoutMs() / 2;
     var waits = new PriorityQueue<Wait>(Comparator.comparingLong(Wait::untilNs));
     for (SelectedFile file : files) {
       long restMs = vouched.test(file) ? 0 : restMs(file);
       if (restMs > 0) {
-        waits.add(new Wait(file, after(restMs), 1));
+        waits.add(new Wait(file, after(Math.min(restMs, limitMs)), 1, restMs > limitMs));
       } else {
         complete.add(file);
       }
@@ -77,12 +83,18 @@ final class Uploads {
     if (now == null) {
       vanished.add(before);
     } else if (now.id().equals(before.item().id())) {
+      if (wait.shortened()) {
+        log.accept(
+            WarningCode.FILE_UNFINISHED.prefix()
+                + before.location()
+                + " may be an unfinished upload, because the timeout is too short for the connection's \"settle\" time; raise the timeout, or lower \"settle\".");
+      }
       complete.add(before);
     } else {
       var file =
           new SelectedFile(before.source(), now.linkedTo(before.item().target()), before.name());
       if (wait.round() < ROUNDS_MAX) {
-        return Optional.of(new Wait(file, after(settleMs(file)), wait.round() + 1));
+        return Optional.of(new Wait(file, after(settleMs(file)), wait.round() + 1, false));
       }
       changing.add(file);
     }
