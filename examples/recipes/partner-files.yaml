@@ -5,7 +5,7 @@ concurrency: 1
 defaults: {retries: 2}
 tasks:
   load:
-    load: {file: "${params.file}", time-column: delivered_at}
+    load: {file: "${params.file}", time-column: delivered_at, allow-empty: true}
     into: {datasource: warehouse, table: orders, mode: merge, key: id}
   archive:
     needs: load

@@ -10,6 +10,7 @@ import dev.signalbox.copy.type.SqlTypes;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.job.CopySpec.Mode;
+import dev.signalbox.core.job.FileKeys.Name;
 import dev.signalbox.rows.output.ColumnType;
 import dev.signalbox.rows.output.TypeId;
 import dev.signalbox.rows.sql.CopyOrder;
@@ -31,6 +32,10 @@ final class AppendLog {
   private final TableName target;
   private final String id;
   private final boolean used;
+
+  /** A merge with {@code time-column} keeps the markers of its files in the table. */
+  private final boolean needsTable;
+
   private @Nullable Map<String, String> earlier;
 
   AppendLog(Session session, TableName target, CopyOrder order) {
@@ -41,6 +46,9 @@ final class AppendLog {
         UUID.nameUUIDFromBytes((order.id() + "/" + target.table()).getBytes(StandardCharsets.UTF_8))
             .toString();
     this.used = order.spec().mode() == Mode.APPEND && order.spec().atomic();
+    boolean marks =
+        order.spec().mode() == Mode.MERGE && order.format().keys().has(Name.TIME_COLUMN);
+    this.needsTable = used || (marks && order.spec().atomic());
   }
 
   /**
@@ -48,14 +56,14 @@ final class AppendLog {
    * target's lock, which guarantees that any such attempt has ended.
    */
   void open(Replacement replacement, boolean targetExists) throws SQLException {
-    if (!used) {
-      return;
-    }
-    if (new Catalog(session).columns(table).isEmpty()) {
+    if (needsTable && new Catalog(session).columns(table).isEmpty()) {
       if (replacement instanceof TransactionalReplacement transaction) {
         transaction.lock(table.schema());
       }
       create();
+    }
+    if (!used) {
+      return;
     }
     String where = " from " + session.quote(table) + " where id = ?";
     for (String outputs : session.strings("select outputs" + where, List.of(id))) {
@@ -81,7 +89,8 @@ final class AppendLog {
       throw CopyErrors.invalid(
           "cannot create "
               + TABLE
-              + ", which keeps a retry from doubling rows. Create it, or set \"atomic: false\". The database says: "
+              + (used ? ", which keeps a retry from doubling rows" : ", which has the files' times")
+              + ". Create it, or set \"atomic: false\". The database says: "
               + e.getMessage());
     }
   }

@@ -44,7 +44,7 @@ public interface LoadPolicy {
   /** Runs while the table still has its old rows. */
   void beforeMerge(Session session, Merged rows) throws SQLException, IOException;
 
-  /** The same for a replace. It may run more than once. */
+  /** The same for a replace, and for any load of files. It may run more than once. */
   void beforeReplace(Session session, TableName table) throws SQLException, IOException;
 
   /**

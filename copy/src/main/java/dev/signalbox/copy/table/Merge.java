@@ -80,7 +80,10 @@ final class Merge {
     this.others = columns.stream().filter(isKey.negate()).toList();
     KnownFiles known = KnownFiles.in(order.target(), Map.of(), "");
     this.inTurn =
-        known.inTurn() && !known.resumes() && spec.load().equals(known.trigger().location());
+        known.inTurn()
+            && !known.resumes()
+            && !known.trigger().version().isEmpty()
+            && spec.load().equals(known.trigger().location());
     this.fileTime =
         others.stream()
             .filter(order.format().keys().get(Name.TIME_COLUMN)::equalsIgnoreCase)

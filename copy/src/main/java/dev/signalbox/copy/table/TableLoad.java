@@ -260,7 +260,7 @@ public final class TableLoad implements AutoCloseable {
   Conversion prepare(Plan plan, List<SourceColumn> result) throws SQLException, IOException {
     sources = result;
     requireNames();
-    if (existed && spec.mode() == Mode.REPLACE) {
+    if (existed && (spec.mode() == Mode.REPLACE || spec.loads())) {
       policy.beforeReplace(session, target);
     }
     dependents = Dependents.drop(session, target, plan.retyped(), false);

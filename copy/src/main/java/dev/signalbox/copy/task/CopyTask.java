@@ -19,8 +19,6 @@ import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.CopySpec;
 import dev.signalbox.core.job.CopySpec.Mode;
 import dev.signalbox.core.job.Datasource;
-import dev.signalbox.core.job.FileKeys;
-import dev.signalbox.core.job.FileKeys.Name;
 import dev.signalbox.core.job.JobRules;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.core.warning.Warning;
@@ -335,17 +333,12 @@ public final class CopyTask implements Copy {
 
   private List<SourceFile> withoutRepeats(List<SourceFile> all)
       throws SQLException, IOException, RejectedException, InterruptedException {
-    FileKeys keys = context.order().format().keys();
-    if (spec.mode() != Mode.APPEND
-        || !spec.atomic()
-        || !(keys.has(Name.ONCE) ? keys.isOn(Name.ONCE) : files.isRemote())) {
-      return all;
+    if (policy.tracks(files)) {
+      policy.track(target(), all, files.kindOf(all));
+      // Parquet files need a DuckDB database of their own.
+      closeTarget();
     }
-    var appended = new AppendedFiles(target(), context.order(), all);
-    // Parquet files need a DuckDB database of their own.
-    closeTarget();
-    policy.recordWith(appended);
-    return appended.choose(context, files);
+    return policy.choose(all);
   }
 
   private RowSource open(FileInput opened)

@@ -36,7 +36,7 @@ record EmptyDay(Session session, LoadPolicy policy) {
   }
 
   /** Empty if the table does not exist. */
-  private List<TargetColumn> columns() throws SQLException, IOException {
+  List<TargetColumn> columns() throws SQLException, IOException {
     if (session.product() == Product.OTHER) {
       return new DriverTable(session, table()).columnsIfAny();
     }
@@ -87,19 +87,25 @@ record EmptyDay(Session session, LoadPolicy policy) {
     return rows.count() == 0;
   }
 
-  /** A blank file can also be a failed export, or an upload that has just begun. */
-  void warnIfRowsAreRemoved() throws SQLException, IOException {
+  /** The FROM and WHERE clauses for the rows that the load replaces, if it can replace any. */
+  Optional<String> replacedRows() throws SQLException, IOException {
     boolean byWindow = spec().mode() == Mode.WINDOW;
     List<TargetColumn> columns =
         (byWindow || spec().mode() == Mode.REPLACE) ? columns() : List.of();
     Optional<TargetColumn> column = TargetColumn.find(columns, spec().column());
     if (columns.isEmpty() || (byWindow && column.isEmpty())) {
-      return;
+      return Optional.empty();
     }
     String condition =
         byWindow ? policy.window().condition(session, column.orElseThrow(), false) : "1 = 1";
-    String count =
-        session.string("select count(*) from " + session.quote(table()) + " where " + condition);
+    return Optional.of(" from " + session.quote(table()) + " where " + condition);
+  }
+
+  /** A blank file can also be a failed export, or an upload that has just begun. */
+  void warnIfRowsAreRemoved() throws SQLException, IOException {
+    boolean byWindow = spec().mode() == Mode.WINDOW;
+    Optional<String> rows = replacedRows();
+    String count = rows.isEmpty() ? "0" : session.string("select count(*)" + rows.get());
     if (!count.equals("0")) {
       session.log(
           WarningCode.LOAD_EMPTY.prefix()

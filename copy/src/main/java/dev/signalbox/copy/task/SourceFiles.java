@@ -26,7 +26,9 @@ import dev.signalbox.spi.net.CallFailure;
 import dev.signalbox.sql.child.Copy;
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.InterruptedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -44,6 +46,8 @@ import java.util.Set;
 final class SourceFiles implements Closeable {
   /** What {@code load} is if a Python task has returned an empty list. */
   static final String EMPTY_LIST = "[]";
+
+  private static final int UPLOAD_BLOCK_BYTES = 4_096;
 
   private final Copy.Context context;
   private final String load;
@@ -153,12 +157,38 @@ final class SourceFiles implements Closeable {
     return files.stream().filter(file -> file.equals(names.get(file.address()))).toList();
   }
 
+  /** An upload stalls after a whole block. Few complete files end there, and within a line. */
+  private void warnIfCut(SelectedFile file, Path content) throws IOException {
+    long size = Files.size(content);
+    if (size == 0
+        || size % UPLOAD_BLOCK_BYTES != 0
+        || file.source().store().settleMs().orElse(0) == 0
+        || FileKind.isGzip(file.item().path())
+        || format.kindOf(file.item().path()).filter(FileKind::isDelimited).isEmpty()) {
+      return;
+    }
+    try (InputStream in = Files.newInputStream(content)) {
+      // In UTF-16, a line break has two bytes.
+      in.skipNBytes(size - 2);
+      String end = new String(in.readAllBytes(), StandardCharsets.ISO_8859_1);
+      if (!end.matches("(?s).?[\r\n]\0?")) {
+        context
+            .log()
+            .line(
+                WarningCode.FILE_UNFINISHED.prefix()
+                    + file.location()
+                    + " ends within a line, at a multiple of 4 KiB, so its upload may have stalled.");
+      }
+    }
+  }
+
   private void download(SelectedFile file, List<SourceFile> files) throws IOException {
     FileKeys keys = format.keys();
     Item item = file.item();
     boolean zip = keys.isZip(item.path());
     if (!zip && !keys.has(Name.DECRYPT)) {
       Path content = file.source().download(item, newTemporary());
+      warnIfCut(file, content);
       files.add(
           new SourceFile(file.location(), item.path(), file.name(), item.modifiedMs(), content));
       return;

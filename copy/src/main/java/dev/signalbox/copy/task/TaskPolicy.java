@@ -6,6 +6,7 @@ import dev.signalbox.copy.db.Session.Product;
 import dev.signalbox.copy.db.TableName;
 import dev.signalbox.copy.db.TargetColumn;
 import dev.signalbox.copy.db.TargetName;
+import dev.signalbox.copy.file.SourceFile;
 import dev.signalbox.copy.table.DriverTable;
 import dev.signalbox.copy.table.LoadPolicy;
 import dev.signalbox.copy.type.RunWindow;
@@ -13,6 +14,9 @@ import dev.signalbox.copy.type.SourceColumn;
 import dev.signalbox.copy.type.SqlTypes;
 import dev.signalbox.core.job.Check;
 import dev.signalbox.core.job.CopySpec.Mode;
+import dev.signalbox.core.job.FileKeys;
+import dev.signalbox.core.job.FileKeys.Name;
+import dev.signalbox.core.job.FileKind;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.core.warning.WarningCode;
 import dev.signalbox.rows.output.TypeId;
@@ -53,6 +57,7 @@ final class TaskPolicy implements LoadPolicy {
   private final @Nullable ReplicaUpdate update;
   private CopyOrder order;
   private @Nullable AppendedFiles appended;
+  private @Nullable FileOrder fileOrder;
   private List<Check> checks = List.of();
 
   /** The window in the source's local time; null for a file, which has no time zone. */
@@ -69,8 +74,29 @@ final class TaskPolicy implements LoadPolicy {
     order = resolved;
   }
 
-  void recordWith(AppendedFiles files) {
-    appended = files;
+  /** Whether the table remembers the load's files, or their times. */
+  boolean tracks(SourceFiles source) {
+    FileKeys keys = order.format().keys();
+    if (order.spec().mode() != Mode.APPEND) {
+      return keys.has(Name.TIME_COLUMN) && order.spec().artifact().isEmpty();
+    }
+    return order.spec().atomic()
+        && (keys.has(Name.ONCE) ? keys.isOn(Name.ONCE) : source.isRemote());
+  }
+
+  /** Reads what the table remembers. Call {@link #choose} next. */
+  void track(Session session, List<SourceFile> files, FileKind kind)
+      throws SQLException, IOException {
+    if (order.spec().mode() == Mode.APPEND) {
+      appended = new AppendedFiles(session, order, files, kind);
+    } else {
+      fileOrder = new FileOrder(session, order, files);
+    }
+  }
+
+  /** The files to load. */
+  List<SourceFile> choose(List<SourceFile> all) throws SQLException, IOException {
+    return appended == null ? all : appended.choose(context);
   }
 
   /** Gives a new connection to the target what the checks need. */
@@ -130,12 +156,18 @@ final class TaskPolicy implements LoadPolicy {
     if (update != null) {
       update.report().beforeMerge(session, rows, order.spec().keys());
     }
+    if (fileOrder != null) {
+      fileOrder.beforeMerge(session, rows);
+    }
   }
 
   @Override
   public void beforeReplace(Session session, TableName table) throws SQLException, IOException {
     if (update != null) {
       update.report().beforeReplace(session, table);
+    }
+    if (fileOrder != null) {
+      fileOrder.beforeReplace(new EmptyDay(session, this));
     }
   }
 
@@ -251,6 +283,9 @@ final class TaskPolicy implements LoadPolicy {
     }
     if (appended != null) {
       appended.record(session);
+    }
+    if (fileOrder != null) {
+      fileOrder.record(session);
     }
   }
 }

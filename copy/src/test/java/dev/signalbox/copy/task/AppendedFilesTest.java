@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.signalbox.core.job.CopySpec;
 import dev.signalbox.core.job.CopySpec.Mode;
 import dev.signalbox.sql.child.TestDatabase;
+import java.io.ByteArrayOutputStream;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -15,6 +18,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -62,6 +66,11 @@ class AppendedFilesTest {
         "corrected             | 1 2 3   | a.csv | 1 7 3       | true",
         "corrected at the top  | 1 2 3   | a.csv | 7 2 3       | true",
         "renamed               | 1 2     | b.csv | 1 2         | true",
+        "renamed correction    | 1 2 3 4 | b.csv | 1 2 3 9     | true",
+        "renamed, new top      | 1 2 3 4 | b.csv | 8 9 2 3 4   | true",
+        "renamed and grown     | 1 2     | b.csv | 1 2 3 4 5   | true",
+        "next day, some alike  | 1 2 3 4 5 | b.csv | 1 2 6 7 8 | false",
+        "rows without identity | 1 2 1   | b.csv | 2 1 2 2     | false",
         "next day, same name   | 1 2 3   | a.csv | 4 5 6 7     | false",
         "one row in common     | 1 2 3   | a.csv | 3 5 6       | false",
         "after an empty day    | ''      | a.csv | 1           | false",
@@ -80,6 +89,44 @@ class AppendedFilesTest {
     copies.load("in/*.csv", url, "t", Mode.APPEND);
 
     assertThat(copies.log().contains("Warning")).as(story).isEqualTo(warns);
+  }
+
+  @Test
+  void aRenamedCorrectionBesideItsOriginalIsAWarning() throws Exception {
+    Files.writeString(dir.resolve("in/a.csv"), "n\n1\n2\n3\n");
+    Files.writeString(dir.resolve("in/a_v2.csv"), "n\n1\n2\n4\n");
+
+    copies.load("in/*.csv", "duckdb:" + dir.resolve("db.duckdb"), "t", Mode.APPEND);
+
+    assertThat(copies.log()).contains("Warning");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"a.csv, a.csv.gz", "a.csv.gz, a.csv", "a.csv.gz, a.csv.gz", "a.csv a.csv.gz, a.csv"})
+  void compressionMakesNoNewFile(String firstDay, String secondDay) throws Exception {
+    String url = "duckdb:" + dir.resolve("db.duckdb");
+    byte time = 0;
+    for (String day : List.of(firstDay, secondDay)) {
+      for (String name : day.split(" ", -1)) {
+        var bytes = new ByteArrayOutputStream();
+        try (OutputStream out = name.endsWith(".gz") ? new GZIPOutputStream(bytes) : bytes) {
+          out.write("n\n1\n2\n".getBytes(StandardCharsets.UTF_8));
+        }
+        byte[] content = bytes.toByteArray();
+        if (name.endsWith(".gz")) {
+          // The header has the time of the compressed file.
+          content[4] = ++time;
+        }
+        Files.write(dir.resolve("in/" + name), content);
+      }
+
+      copies.load("in/*.csv*", url, "t", Mode.APPEND);
+
+      assertThat(copies.log()).doesNotContain("Warning");
+      assertThat(copies.sql(url, "select n from t order by n")).containsExactly("[1]", "[2]");
+      Files.deleteIfExists(dir.resolve("in/a.csv"));
+      Files.deleteIfExists(dir.resolve("in/a.csv.gz"));
+    }
   }
 
   /** No file is ever archived. Files are added, rewritten and sent again, and loads are retried. */

@@ -16,6 +16,7 @@ import dev.signalbox.core.job.JobOrigin;
 import dev.signalbox.core.job.JobRules;
 import dev.signalbox.core.job.Replication;
 import dev.signalbox.core.job.RetryPolicy;
+import dev.signalbox.core.run.KnownFiles;
 import dev.signalbox.rows.output.Frame.Column;
 import dev.signalbox.rows.output.JsonText;
 import dev.signalbox.rows.output.Value;
@@ -65,6 +66,8 @@ final class Copies implements AutoCloseable {
   CopySettings settings = CopySettings.NONE;
   Map<String, String> params = Map.of();
   ReplicaOrder replica = ReplicaOrder.NONE;
+
+  KnownFiles known = KnownFiles.in(Map.of(), Map.of(), "");
 
   /** The directory of drop-in drivers. */
   String drivers = "";
@@ -137,7 +140,9 @@ final class Copies implements AutoCloseable {
                         JobOrigin.VARIABLE,
                         origin.toString(),
                         ReplicaOrder.VARIABLE,
-                        replica.encode()),
+                        replica.encode(),
+                        KnownFiles.VARIABLE,
+                        known.encode()),
                     rules,
                     "",
                     false,

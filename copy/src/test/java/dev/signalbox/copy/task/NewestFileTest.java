@@ -6,6 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.signalbox.core.job.CopySpec;
 import dev.signalbox.core.job.CopySpec.Mode;
+import dev.signalbox.core.job.ListedFile;
+import dev.signalbox.core.job.Replication;
+import dev.signalbox.core.run.KnownFiles;
+import dev.signalbox.core.run.KnownFiles.Reads;
 import dev.signalbox.sql.child.TestDatabase;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -47,8 +52,12 @@ class NewestFileTest {
   }
 
   private void deliver(String name, String rows, long timeMs) throws Exception {
+    deliver(name, "id,v", rows, timeMs);
+  }
+
+  private void deliver(String name, String header, String rows, long timeMs) throws Exception {
     Files.createDirectories(dir.resolve(name).getParent());
-    Files.writeString(dir.resolve(name), "id,v\n" + rows);
+    Files.writeString(dir.resolve(name), header + "\n" + rows);
     Files.setLastModifiedTime(dir.resolve(name), FileTime.fromMillis(timeMs));
   }
 
@@ -98,6 +107,72 @@ class NewestFileTest {
     assertThat(copies.sql(url, "select v from t order by id")).containsExactly("[1]", "[3]");
     deliver("same/b.csv", "2,4\n", START_MS + 1);
     assertThatThrownBy(() -> merge("same/", url)).hasMessageContaining("occurs twice");
+  }
+
+  /**
+   * The nights of a story, and whether the last one warns. {@code a5} is the file with the content
+   * {@code a} and the time 5. All have one key, except {@code z}.
+   */
+  private static final List<String> STORIES =
+      List.of(
+          "MERGE a5 | b4 | true",
+          "MERGE a5 | a5 b4 | true",
+          "MERGE a5 | z4 | false",
+          "MERGE a4 b5 | a4 b5 | false",
+          "MERGE a4 | b5 | a4 b5 c6 | false",
+          "MERGE a4 | b5 | a6 | true",
+          "MERGE a4 b5 | a6 b5 | true",
+          "MERGE a4 | b5 | a6 b7 | false",
+          "MERGE a4 | b5 | b6 | b7 | false",
+          "MERGE a4 | z5 | a6 | false",
+          "REPLACE a5 | b4 | true",
+          "REPLACE a5 | a5 | false",
+          "REPLACE a4 z5 | a4 z5 | false",
+          "REPLACE a4 | b5 | false",
+          "WINDOW a5 | b4 | true",
+          "WINDOW a4 | b5 | false");
+
+  @ParameterizedTest
+  @EnumSource(TestDatabase.class)
+  void aFileOutOfOrderIsAWarning(TestDatabase database) throws Exception {
+    String url = new OwnDriver(database, dir, "America/New_York").url;
+    copies.params = Map.of("window_start", "2026-01-01", "window_end", "2026-01-02");
+    copies.known =
+        new KnownFiles(
+            ListedFile.of("", ""),
+            "",
+            true,
+            Reads.NONE,
+            Reads.NONE,
+            List.of(),
+            List.of(),
+            false,
+            false,
+            0);
+    List<String> wrong = new ArrayList<>();
+    for (String story : STORIES) {
+      copies.sql(url, "drop table if exists t");
+      Mode mode = Mode.valueOf(story.split(" ", 2)[0]);
+      List<String> nights = List.of(story.split(" ", 2)[1].split(" \\| ", -1));
+      for (String night : nights.subList(0, nights.size() - 1)) {
+        String folder = UUID.randomUUID() + "/";
+        for (String file : night.split(" ", -1)) {
+          String row = (file.startsWith("z") ? "2" : "1") + ",2026-01-01," + file.charAt(0) + "\n";
+          deliver(folder + file + ".csv", "id,day,v", row, START_MS + file.charAt(1) * 60_001L);
+        }
+        List<String> keys = mode == Mode.MERGE ? List.of("id") : List.of();
+        String column = mode == Mode.WINDOW ? "day" : "";
+        copies.copy(
+            MEMORY,
+            "",
+            new CopySpec(folder, url, "t", mode, keys, "", true, column, Replication.NONE));
+      }
+      if (copies.log().contains("Warning") != Boolean.parseBoolean(nights.getLast())) {
+        wrong.add(story + ": " + copies.log());
+      }
+    }
+
+    assertThat(wrong).isEmpty();
   }
 
   @Test

@@ -65,7 +65,7 @@ public final class TextFile {
   }
 
   /** Detects gzip by content: browsers and servers decompress files without renaming them. */
-  static InputStream uncompressed(InputStream raw) throws IOException {
+  public static InputStream uncompressed(InputStream raw) throws IOException {
     InputStream in = new BufferedInputStream(raw, 1 << 16);
     try {
       in.mark(2);

@@ -55,8 +55,7 @@ class DeliveredFilesTest {
   }
 
   private void job(String text) throws IOException {
-    Files.writeString(
-        dir.resolve("job.yaml"), "version: 2\n" + text.replace("BOX", box.toString()));
+    Files.writeString(dir.resolve("job.yaml"), "version: 2\n" + text.replace("BOX/", box + "/"));
   }
 
   private void put(String path, String content) throws IOException {
@@ -76,7 +75,7 @@ class DeliveredFilesTest {
         """
         tasks:
           load: {load: "box:in/*.csv", into: {datasource: db, table: t, mode: append}}
-          partner: {needs: load, script: "echo id >BOX/in/b.csv"}
+          partner: {needs: load, sql: "COPY (SELECT 2 AS id) TO 'BOX/in/b.csv'"}
           archive:
             needs: partner
             job: {tasks: {move: {transfer: {from: "box:in/*.csv", to: "box:done/", move: true}}}}
@@ -84,6 +83,61 @@ class DeliveredFilesTest {
 
     assertThat(ok("run job.yaml")).contains("Left box:in/b.csv");
     assertThat(files()).containsExactly("done/a.csv", "in/b.csv");
+  }
+
+  @Test
+  void aScriptsOwnFilesAreMovedWithAWarningAndWithinTheTimeout() throws Exception {
+    ok("connection set box " + box + " settle=1h");
+    put("in/a.csv", "id\n1\n");
+    job(
+        """
+        tasks:
+          load: {load: "box:in/*.csv", into: {datasource: db, table: t, mode: append}}
+          mask: {needs: load, script: "echo masked | tee BOX/in/a.csv BOX/in/rejects.csv"}
+          move: {needs: mask, timeout: 30s, transfer: {from: "box:in/*.csv", to: "box:done/", move: true}}
+        """);
+
+    assertThat(ok("validate job.yaml")).contains("${tasks.load.files}");
+    assertThat(ok("run job.yaml")).contains("a.csv has arrived or", "rejects.csv has arrived or");
+    assertThat(files()).containsExactly("done/a.csv", "done/rejects.csv");
+  }
+
+  @Test
+  void aFileThatEndsWithinALineAtAWholeBlockIsAWarning() throws Exception {
+    String block = "id\n" + "1\n".repeat(2_046) + "2";
+    put("cut.csv", block);
+    put("whole.csv", block + "2");
+    put("lines.csv", block.replaceFirst("1\n2$", "12\n"));
+    job("load: box:*.csv\ninto: {datasource: db, table: t, mode: replace}\n");
+
+    assertThat(ok("run job.yaml").lines().filter(line -> line.contains("Warning: ")))
+        .singleElement()
+        .asString()
+        .contains("box:cut.csv");
+  }
+
+  @Test
+  void aMoveAfterAReusedLoadWithoutAListWarns() throws Exception {
+    put("in/a.csv", "id\n1\n");
+    // Without a move, the load keeps no list, as in release 0.6.
+    String tasks =
+        """
+        name: listless
+        tasks:
+          load: {load: "box:in/*.csv", into: {datasource: db, table: t, mode: append}}
+          gate: {needs: load, script: "test -e BOX/in/late.csv"}
+        """;
+    job(tasks);
+    ok("job apply job.yaml");
+    assertThat(cli("run listless").exitCode()).isEqualTo(1);
+    String failed = ok("list --name listless").replaceFirst("(?s).*?\\b(r[0-9]+)\\b.*", "$1");
+    put("in/late.csv", "id\n2\n");
+    job(tasks + "  move: {needs: gate, transfer: {from: 'box:in/', to: 'box:done/', move: true}}");
+    ok("job apply job.yaml");
+
+    ok("retry " + failed + " --failed --latest");
+
+    Await.until("it warns", () -> ok("list --warning file.unread").contains("listless"));
   }
 
   @Test
@@ -254,6 +308,11 @@ class DeliveredFilesTest {
             needs: find
             params: {from: "box:in/${tasks.find.name}/"}
             job: {tasks: {move: {transfer: {from: "${params.from}", to: "box:built/", move: true}}}}
+          read:
+            needs: find
+            params: {from: "box:in/${tasks.find.name}/"}
+            job: {tasks: {copy: {transfer: {from: "${params.from}", to: "box:read/"}}}}
+          taken: {needs: find, transfer: {from: "box:in/${tasks.find.name}/", to: "box:taken/", move: true}}
           hidden: {needs: find, load: "box:in/acme/a.csv", into: {file: "box:${tasks.find.name}.csv"}}
           warned: {transfer: {from: "box:in/${params.folder}/", to: "box:warned/"}}
           meant: {transfer: {from: "box:in/${params.folder:-}/", to: "box:meant/"}}
@@ -263,7 +322,21 @@ class DeliveredFilesTest {
 
     assertThat(files())
         .as(result.toString())
-        .containsExactly("in/acme/a.csv", "meant/acme/a.csv", "warned/acme/a.csv");
+        .containsExactly(
+            ".csv",
+            "in/acme/a.csv",
+            "meant/acme/a.csv",
+            "nested/acme/a.csv",
+            "none/acme/a.csv",
+            "read/acme/a.csv",
+            "star.csv",
+            "warned/acme/a.csv");
+    String run =
+        ok("list --warning path.empty-value").replaceFirst("(?s).*?\\b(r[0-9]+)\\b.*", "$1");
+    assertThat(cli("status " + run).out().lines().filter(line -> line.contains("path.empty-value")))
+        .as("a warning for each task that has read or written, except \"meant\"")
+        .hasSize(5)
+        .anyMatch(line -> line.contains("(and 1 more)"));
     assertThat(ok("list --warning path.empty-value")).contains("FAILED");
   }
 }
