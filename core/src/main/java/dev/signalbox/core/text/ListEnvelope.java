@@ -107,6 +107,11 @@ public record ListEnvelope(String items, Map<String, Object> fields) {
         path -> "the list has more items, as the field " + Quoting.quote(path) + " says");
   }
 
+  /** Whether a flag says that no page follows. */
+  public boolean isLast() {
+    return find(MORE, Boolean.FALSE::equals).or(() -> find(DONE, Boolean.TRUE::equals)).isPresent();
+  }
+
   /** The number of items on all pages. */
   public Optional<Long> total() {
     return find(TOTAL, Long.class::isInstance)

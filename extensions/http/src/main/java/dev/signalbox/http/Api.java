@@ -1,6 +1,7 @@
 package dev.signalbox.http;
 
 import dev.signalbox.core.access.Connection;
+import dev.signalbox.core.codec.StrictGzip;
 import dev.signalbox.spi.net.AccessTokens;
 import dev.signalbox.spi.net.AllowedAddresses;
 import dev.signalbox.spi.net.HttpCalls;
@@ -20,7 +21,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
-import java.util.zip.GZIPInputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -218,7 +218,7 @@ final class Api implements AutoCloseable {
       return raw;
     }
     if (encoding.matches("(?i)(x-)?gzip")) {
-      return new GZIPInputStream(raw);
+      return new StrictGzip(raw);
     }
     if (encoding.matches("(?i).*(gzip|deflate|compress|br|zstd).*")) {
       throw new IOException("cannot decode a response with the Content-Encoding " + encoding);

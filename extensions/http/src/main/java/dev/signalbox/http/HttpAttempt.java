@@ -1,6 +1,7 @@
 package dev.signalbox.http;
 
 import dev.signalbox.core.access.Connection;
+import dev.signalbox.core.codec.StrictGzip;
 import dev.signalbox.core.job.FileKind;
 import dev.signalbox.core.text.JsonArray;
 import dev.signalbox.core.text.Quoting;
@@ -24,7 +25,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
-import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 
 /** Runs an {@code http} task. */
@@ -130,7 +130,7 @@ final class HttpAttempt {
 
   private static InputStream opened(Path file) throws IOException {
     return isGzip(file)
-        ? new GZIPInputStream(Files.newInputStream(file))
+        ? new StrictGzip(Files.newInputStream(file))
         : Files.newInputStream(file);
   }
 

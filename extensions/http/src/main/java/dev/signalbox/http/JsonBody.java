@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
+import dev.signalbox.core.text.ListEnvelope;
 import dev.signalbox.core.text.Nearest;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.spi.net.CallFailure;
@@ -12,7 +13,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.http.HttpResponse;
 import java.nio.charset.Charset;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -118,6 +121,22 @@ record JsonBody(JsonNode root, int bytes) {
     return new IOException("the response has no field " + Quoting.quote(path) + "; " + shape());
   }
 
+  /** The fields around the list at this path. */
+  ListEnvelope envelope(String items) {
+    Map<String, Object> fields = new LinkedHashMap<>();
+    for (String path : Stream.concat(paths(), Stream.of(ListEnvelope.FIRST_ERROR)).toList()) {
+      JsonNode value = at(path);
+      if (value.isBoolean()) {
+        fields.put(path, value.booleanValue());
+      } else if (value.isIntegralNumber()) {
+        fields.put(path, value.longValue());
+      } else if (value.isValueNode() ? !value.isNull() : !value.isEmpty()) {
+        fields.put(path, value.isValueNode() ? value.asText() : ListEnvelope.LIST);
+      }
+    }
+    return new ListEnvelope(items, fields);
+  }
+
   /** The paths of all fields outside lists. */
   Stream<String> paths() {
     return paths(root);
@@ -154,7 +173,7 @@ record JsonBody(JsonNode root, int bytes) {
                     (at(each).isTextual() || at(each).isNumber()) && !at(each).asText().isEmpty())
             .toList();
     return filled.stream()
-        .filter(each -> Nearest.distance(path, each) <= 2 || Leftovers.namesNextPage(each))
+        .filter(each -> Nearest.distance(path, each) <= 2 || ListEnvelope.namesNextPage(each))
         .findFirst();
   }
 

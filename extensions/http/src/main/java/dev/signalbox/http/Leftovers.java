@@ -1,28 +1,15 @@
 package dev.signalbox.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.signalbox.core.text.Quoting;
+import dev.signalbox.core.text.ListEnvelope;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
-import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Finds the usual fields with which a service says that a list has more items than were read. */
+/** Collects what a list's pages say about items that were not read. */
 final class Leftovers {
-  private static final Pattern NEXT =
-      names(
-          "next(page|records)?(token|cursor|link|url|offset|uri)?|next\\.(after|link|href|cursor|offset)");
-  private static final Pattern MORE = names("has(more|next)(pages?|results)?|more|istruncated");
-  private static final Pattern DONE = names("done|islast(page)?");
-  private static final Pattern CUT = names("incomplete(results|search)|timedout");
-  private static final Pattern TOTAL =
-      Pattern.compile(
-          "(.*\\.)?(total(count|size|results|items|entries|elements|records)?|nbhits|total\\.value|odata\\.count)|count");
-  private static final Pattern PAGE_COUNT = names("totalpages|nbpages|pagecount|lastpage");
   private static final List<String> TOTAL_HEADERS =
       List.of("X-Total-Count", "X-Total", "X-WP-Total");
 
@@ -39,44 +26,11 @@ final class Leftovers {
     this.totalField = totalField;
   }
 
-  private static Pattern names(String names) {
-    return Pattern.compile("(.*\\.)?(" + names + ")");
-  }
-
-  private static boolean matches(Pattern names, String path) {
-    return names.matcher(path.toLowerCase(Locale.ROOT).replaceAll("[_@-]", "")).matches();
-  }
-
-  static boolean namesNextPage(String path) {
-    return matches(NEXT, path);
-  }
-
-  /** A GraphQL response can have other lists, whose fields do not count. */
-  private Optional<String> find(JsonBody body, Pattern names, Predicate<JsonNode> value) {
-    String parent = items.substring(0, items.lastIndexOf('.') + 1);
-    String branch = items.substring(0, items.indexOf('.') + 1);
-    return body.paths()
-        .filter(path -> path.startsWith(parent) || !path.startsWith(branch))
-        .filter(path -> !path.startsWith("_shards."))
-        .filter(path -> matches(names, path) && value.test(body.at(path)))
-        .findFirst();
-  }
-
   void add(HttpResponse<?> response, JsonBody body, boolean hasTotal) throws IOException {
-    problem =
-        problem.or(
-            () ->
-                find(body, CUT, JsonNode::booleanValue)
-                    .or(
-                        () ->
-                            Optional.of("_shards.failed")
-                                .filter(path -> body.at(path).longValue() > 0))
-                    .map(
-                        path ->
-                            "a page is incomplete, as its field " + Quoting.quote(path) + " says"));
+    ListEnvelope envelope = body.envelope(items);
+    problem = problem.or(envelope::incomplete);
     if (hasTotal && !totalField.equals("none")) {
-      pageCount =
-          find(body, PAGE_COUNT, JsonNode::isIntegralNumber).map(path -> body.at(path).longValue());
+      pageCount = envelope.pageCount();
       lastTotal = total(response, body);
       firstTotal = firstTotal.or(() -> lastTotal);
     }
@@ -86,11 +40,7 @@ final class Leftovers {
     Stream<String> texts =
         totalField.isEmpty()
             ? Stream.concat(
-                find(body, TOTAL, JsonNode::isIntegralNumber)
-                    // The total of one resource, such as an invoice, is an amount.
-                    .filter(path -> !(path.equals("total") && body.root().has("id")))
-                    .map(path -> body.at(path).asText())
-                    .stream(),
+                body.envelope(items).total().map(String::valueOf).stream(),
                 TOTAL_HEADERS.stream()
                     .flatMap(name -> response.headers().firstValue(name).stream()))
             : Stream.of(body.at(JsonBody.path(totalField)).asText());
@@ -107,46 +57,18 @@ final class Leftovers {
 
   /** {@code hasItems} is false for an empty page, on which a cursor may only be for later polls. */
   void endAt(JsonBody body, boolean hasItems) {
-    Optional<String> more =
-        find(body, MORE, JsonNode::booleanValue)
-            .or(() -> find(body, DONE, value -> value.isBoolean() && !value.booleanValue()));
-    if (more.isEmpty()
-        && hasItems
-        && find(body, MORE, JsonNode::isBoolean)
-            .or(() -> find(body, DONE, JsonNode::isBoolean))
-            .isEmpty()) {
-      more =
-          find(
-                  body,
-                  NEXT,
-                  value -> value.isTextual() ? !value.asText().isEmpty() : value.longValue() > 0)
-              // Airtable's offset is a cursor.
-              .or(
-                  () ->
-                      Optional.of("offset")
-                          .filter(
-                              path ->
-                                  body.at(path).isTextual()
-                                      && !body.at(path).asText().matches("\\d*")));
-    }
-    problem =
-        problem.isPresent()
-            ? problem
-            : more.map(
-                path -> "the list has more items, as the field " + Quoting.quote(path) + " says");
+    problem = problem.or(() -> body.envelope(items).more(hasItems));
   }
 
   /** Whether the page has one of the usual fields, and it says that no page follows. */
   boolean isLast(JsonBody body) {
-    return find(body, MORE, value -> value.isBoolean() && !value.booleanValue())
-        .or(() -> find(body, DONE, JsonNode::booleanValue))
-        .or(() -> find(body, NEXT, JsonNode::isNull))
-        .isPresent();
+    return body.envelope(items).isLast()
+        || body.paths().filter(ListEnvelope::namesNextPage).map(body::at).anyMatch(JsonNode::isNull);
   }
 
   /** The field that has ended the list may mean the opposite, such as {@code isLast}. */
   void endBy(JsonBody body, String field) {
-    if (matches(DONE, field)) {
+    if (ListEnvelope.namesLastPage(field)) {
       endAt(body, false);
     }
   }

@@ -159,7 +159,7 @@ final class Responses {
   void checkError(JsonBody body, boolean fatal, boolean lacksItems) throws IOException {
     Optional<JsonNode> error =
         errorField.isEmpty()
-            ? usualError(body.root(), lacksItems)
+            ? usualError(body, lacksItems)
             : Optional.of(body.at(JsonBody.path(errorField))).filter(Responses::isSet);
     if (error.isEmpty() || errorField.equals("none")) {
       return;
@@ -183,20 +183,9 @@ final class Responses {
         : !(value.isNull() || List.of("", "false", "0").contains(value.asText()));
   }
 
-  /** The forms of GraphQL, Elasticsearch and Slack, and vaguer ones in place of a list. */
-  private static Optional<JsonNode> usualError(JsonNode root, boolean lacksList) {
-    if (lacksList
-        && (isSet(root.path("error"))
-            || root.path("status").asText().matches("(?i)error|fail(ed|ure)?")
-            || root.path("success").asText().equals("false"))) {
-      return Optional.of(root);
-    }
-    if (root.path("errors").path(0).has("message")) {
-      return Optional.of(root.path("errors"));
-    }
-    boolean failed =
-        root.path("errors").booleanValue()
-            || (root.path("ok").isBoolean() && !root.path("ok").booleanValue());
-    return Optional.of(root).filter(_ -> failed);
+  private static Optional<JsonNode> usualError(JsonBody body, boolean lacksList) {
+    JsonNode errors = body.root().path("errors");
+    return Optional.of(errors.path(0).has("message") ? errors : body.root())
+        .filter(_ -> body.envelope("").reportsError(!lacksList));
   }
 }
