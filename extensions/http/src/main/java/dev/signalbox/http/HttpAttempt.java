@@ -129,9 +129,7 @@ final class HttpAttempt {
   }
 
   private static InputStream opened(Path file) throws IOException {
-    return isGzip(file)
-        ? new StrictGzip(Files.newInputStream(file))
-        : Files.newInputStream(file);
+    return isGzip(file) ? new StrictGzip(Files.newInputStream(file)) : Files.newInputStream(file);
   }
 
   private static boolean isGzip(Path file) throws IOException {

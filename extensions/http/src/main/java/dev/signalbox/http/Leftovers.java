@@ -63,7 +63,10 @@ final class Leftovers {
   /** Whether the page has one of the usual fields, and it says that no page follows. */
   boolean isLast(JsonBody body) {
     return body.envelope(items).isLast()
-        || body.paths().filter(ListEnvelope::namesNextPage).map(body::at).anyMatch(JsonNode::isNull);
+        || body.paths()
+            .filter(ListEnvelope::namesNextPage)
+            .map(body::at)
+            .anyMatch(JsonNode::isNull);
   }
 
   /** The field that has ended the list may mean the opposite, such as {@code isLast}. */
