@@ -94,6 +94,7 @@ export function RepairForm({ kind, name, scope, range }) {
         ? html`<${Started} steps=${started.steps ?? []} />`
         : html`<p>A repair runs what is failed, missing or outdated, also upstream and downstream of this ${kind}.</p>
           ${loaded(plan, ({ steps = [] }) => html`<${Plan} steps=${steps} />`)}
+          ${plan.data?.unseen?.map((text) => html`<${Notice}>Note: ${text}<//>`)}
           ${jobs.length > 1 || exclude.length ? choices : null}`
     }
   <//>`;

@@ -23,38 +23,56 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
-/** Finds the rows of a replica that a copy changes, and the times in their date column. */
+/** Finds the rows of a replica that a copy changes, and the times in their date columns. */
 public final class ChangedRows {
   private static final Pattern TIME =
       Pattern.compile(
           "(\\d{4}-\\d\\d-\\d\\d)(?:[T ](\\d\\d:\\d\\d)[:.\\d]* ?(Z|[+-]\\d\\d(?::?\\d\\d)?)?.*)?");
-  private static final Pattern NO_TIME =
+  private static final Pattern ANY_TIME =
       Pattern.compile("(?i)[+-]?(infinity|\\d{4,}-\\d\\d-\\d\\d.*)|");
   private static final long LAST_MS = Instant.parse("9999-12-01T00:00:00Z").toEpochMilli();
   private static final long FIRST_MS = Instant.parse("0001-02-01T00:00:00Z").toEpochMilli();
 
-  private final String dateColumn;
+  /**
+   * The hashes of a time's new rows less those of its old ones, which is 0 if they are the same.
+   *
+   * @param lasting of the columns that both the source and the old replica have
+   */
+  private record Difference(long all, long lasting) {
+    Difference plus(Difference other) {
+      return new Difference(all + other.all, lasting + other.lasting);
+    }
+  }
+
+  private final List<String> dateColumns;
+  private final Set<String> lastingColumns;
 
   /** An empty time stands for rows without one. */
-  private final Set<Optional<Span>> times = new HashSet<>();
+  private final Map<Optional<Span>, Difference> differences = new HashMap<>();
 
-  private @Nullable Map<Optional<Span>, Long> replaced;
+  private boolean replaced;
   private boolean merged;
   private long count;
 
-  /** {@code dateColumn} is empty if the rows are only counted. */
-  public ChangedRows(String dateColumn) {
-    this.dateColumn = dateColumn.toLowerCase(Locale.ROOT);
+  /** {@code dateColumns} is empty if the rows are only counted. */
+  public ChangedRows(List<String> dateColumns, List<String> lastingColumns) {
+    this.dateColumns = inLowerCase(dateColumns);
+    this.lastingColumns = Set.copyOf(inLowerCase(lastingColumns));
+  }
+
+  private static List<String> inLowerCase(List<String> names) {
+    return names.stream().map(name -> name.toLowerCase(Locale.ROOT)).toList();
+  }
+
+  public boolean isDated() {
+    return !dateColumns.isEmpty();
   }
 
   /** The rows that a merge adds or changes. */
@@ -66,8 +84,7 @@ public final class ChangedRows {
   public void beforeMerge(Session session, LoadPolicy.Merged rows, List<String> keys)
       throws SQLException, IOException {
     List<TargetColumn> columns = rows.staged();
-    List<String> names =
-        TargetColumn.names(columns).stream().map(name -> name.toLowerCase(Locale.ROOT)).toList();
+    List<String> names = inLowerCase(TargetColumn.names(columns));
     List<String> items = new ArrayList<>();
     columns.forEach(column -> items.add(SourceTable.item(session, "s.", column)));
     columns.forEach(
@@ -88,35 +105,33 @@ public final class ChangedRows {
                     .map(key -> "t.%1$s = s.%1$s".formatted(session.quote(key.name())))
                     .collect(Collectors.joining(" and ")));
     int key = names.indexOf(keys.getFirst().toLowerCase(Locale.ROOT));
-    int date = names.indexOf(dateColumn);
-    RowHashes.read(session, query, (_, both) -> compare(names, both, key, date));
-    Optional<TargetColumn> old = TargetColumn.find(rows.existing(), dateColumn);
-    if (old.isPresent() && !rows.deleted().isEmpty()) {
+    RowHashes.read(session, query, (_, both) -> compare(names, both, key));
+    if (isDated() && !rows.deleted().isEmpty()) {
       RowHashes.read(
           session,
-          RowHashes.select(session, List.of(old.get()), rows.deleted()),
-          (_, row) -> times.add(timeOf(row.getFirst())));
+          RowHashes.select(session, rows.existing(), rows.deleted()),
+          (own, row) -> add(differences, own, row, -1));
     }
     merged = true;
   }
 
-  private void compare(List<String> names, List<Value> both, int key, int date) {
+  private void compare(List<String> names, List<Value> both, int key) {
     List<Value> next = both.subList(0, names.size());
     List<Value> old = both.subList(names.size(), both.size());
     if (RowHashes.of(names, next) != RowHashes.of(names, old)) {
       count++;
-      if (date >= 0) {
-        times.add(timeOf(next.get(date)));
-        if (!(old.get(key) instanceof Value.Null)) {
-          times.add(timeOf(old.get(date)));
-        }
+      add(differences, names, next, 1);
+      if (!(old.get(key) instanceof Value.Null)) {
+        add(differences, names, old, -1);
       }
     }
   }
 
   public void beforeReplace(Session session, TableName table) throws SQLException, IOException {
-    if (replaced == null && !dateColumn.isEmpty()) {
-      replaced = digests(session, allOf(session, table));
+    if (!replaced && isDated()) {
+      RowHashes.read(
+          session, allOf(session, table), (names, row) -> add(differences, names, row, -1));
+      replaced = true;
     }
   }
 
@@ -127,40 +142,67 @@ public final class ChangedRows {
   /** {@code content} is a query for the new rows, unless the table has them. */
   public ChangedTimes times(Session session, TableName table, Optional<String> content)
       throws SQLException, IOException {
+    Map<Optional<Span>, Difference> found = new HashMap<>(differences);
     if (!merged) {
-      // Also for a new table, whose date column is checked this way.
-      Map<Optional<Span>, Long> after =
-          digests(session, content.isPresent() ? content.get() : allOf(session, table));
-      Map<Optional<Span>, Long> before = replaced;
-      if (before == null) {
-        return ChangedTimes.ALL;
-      }
-      Stream.concat(before.keySet().stream(), after.keySet().stream())
-          .filter(time -> !Objects.equals(before.get(time), after.get(time)))
-          .forEach(times::add);
+      // Also for a new table, whose date columns are checked this way.
+      RowHashes.read(
+          session,
+          content.isPresent() ? content.get() : allOf(session, table),
+          (names, row) -> add(found, names, row, 1));
     }
+    found.values().removeIf(each -> each.all() == 0);
+    // A column that comes or goes changes every day, but few jobs read it. None must run by itself.
+    return (!(merged || replaced) || found.values().stream().anyMatch(each -> each.lasting() == 0))
+        ? ChangedTimes.ALL
+        : timesOf(found.keySet());
+  }
+
+  /** The times in this column of the rows that follow FROM. */
+  public static ChangedTimes timesIn(Session session, TargetColumn column, String rows)
+      throws SQLException, IOException {
+    Set<String> texts = new HashSet<>();
+    RowHashes.read(
+        session,
+        "select distinct %s from %s".formatted(session.quote(column.name()), rows),
+        (_, row) -> texts.add(textOf(row.getFirst())));
+    return texts.stream().allMatch(ChangedRows::isTime)
+        ? timesOf(texts.stream().map(ChangedRows::timeOf).collect(Collectors.toSet()))
+        : ChangedTimes.ALL;
+  }
+
+  private static ChangedTimes timesOf(Set<Optional<Span>> times) {
     return new ChangedTimes(
         times.stream().flatMap(Optional::stream).toList(), times.contains(Optional.empty()), false);
   }
 
-  private Map<Optional<Span>, Long> digests(Session session, String query)
-      throws SQLException, IOException {
-    Map<Optional<Span>, Long> digests = new HashMap<>();
-    RowHashes.read(
-        session,
-        query,
-        (names, row) ->
-            digests.merge(
-                names.contains(dateColumn)
-                    ? timeOf(row.get(names.indexOf(dateColumn)))
-                    : Optional.empty(),
-                RowHashes.of(names, row),
-                Long::sum));
-    return digests;
+  /** Adds or subtracts the row at each of its times. */
+  private void add(
+      Map<Optional<Span>, Difference> sums, List<String> names, List<Value> row, int sign) {
+    long all = RowHashes.of(names, row);
+    long lasting =
+        lastingColumns.containsAll(names)
+            ? all
+            : RowHashes.of(names, row, lastingColumns::contains);
+    for (String column : dateColumns) {
+      String text = names.contains(column) ? textOf(row.get(names.indexOf(column))) : "";
+      if (!isTime(text)) {
+        throw CopyErrors.invalid(
+            "the date column %s has %s, which is not a date or a timestamp; use \"convert\""
+                .formatted(Quoting.quote(column), Quoting.quote(text)));
+      }
+      sums.merge(timeOf(text), new Difference(sign * all, sign * lasting), Difference::plus);
+    }
   }
 
-  private Optional<Span> timeOf(Value value) {
-    String text = value instanceof Value.Null ? "" : RowHashes.text(value);
+  private static String textOf(Value value) {
+    return value instanceof Value.Null ? "" : RowHashes.text(value);
+  }
+
+  private static boolean isTime(String text) {
+    return ANY_TIME.matcher(text).matches();
+  }
+
+  private static Optional<Span> timeOf(String text) {
     Matcher time = TIME.matcher(text);
     try {
       if (time.matches()) {
@@ -179,11 +221,6 @@ public final class ChangedRows {
       }
     } catch (DateTimeException e) {
       return Optional.empty(); // Such as MySQL's zero date.
-    }
-    if (!NO_TIME.matcher(text).matches()) {
-      throw CopyErrors.invalid(
-          "the date column %s has %s, which is not a date or a timestamp; use \"convert\""
-              .formatted(Quoting.quote(dateColumn), Quoting.quote(text)));
     }
     return Optional.empty();
   }

@@ -1,6 +1,5 @@
 package dev.signalbox.copy.replica;
 
-import dev.signalbox.copy.db.CopyErrors;
 import dev.signalbox.copy.db.Session;
 import dev.signalbox.copy.replica.ReplicaRecord.Fact;
 import dev.signalbox.core.dataset.ReplicaOrder;
@@ -14,7 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Keeps rows that are not its source's out of a replica. */
+/** Notices when a replica may get other rows than all of its source's. */
 public record Ownership(ReplicaOrder order, Replication wanted, Replica replica) {
   /** Whether the record is of a table in the data source that this task reads. */
   public static boolean isFrom(ReplicaOrder order, ReplicaRecord record) {
@@ -29,21 +28,16 @@ public record Ownership(ReplicaOrder order, Replication wanted, Replica replica)
     return replica.fact(Fact.OWNER).equals(order.owner());
   }
 
-  /** The facts that identify the source. Fails if row-level security has begun to hide rows. */
+  /** The facts that identify the source. Warns if row-level security may hide rows. */
   public Map<Fact, String> facts(Session source, String url, SourceTable table)
       throws SQLException {
-    boolean secured = !wanted.options().rowSecurity() && table.hasRowSecurity(source);
-    if (secured) {
-      String problem =
-          "row-level security applies to its user, and may hide rows. Give that user BYPASSRLS or, if the visible rows are all that you want, set \"row-security: true\" in \"replicate\"";
-      if (replica.fact(Fact.ROW_SECURITY).equals("false") && !replica.columns().isEmpty()) {
-        throw CopyErrors.invalid(problem);
-      }
-      source.log(WarningCode.REPLICA_ROW_SECURITY.prefix() + problem + ".");
+    if (!wanted.options().rowSecurity() && table.hasRowSecurity(source)) {
+      source.log(
+          WarningCode.REPLICA_ROW_SECURITY.prefix()
+              + "row-level security applies to its user, and may hide rows. Give that user BYPASSRLS or, if the visible rows are all that you want, set \"row-security: true\" in \"replicate\".");
     }
     String written = wanted.tables().getFirst();
     Map<Fact, String> facts = new HashMap<>();
-    facts.put(Fact.ROW_SECURITY, wanted.options().rowSecurity() ? "" : Boolean.toString(secured));
     if (!order.owner().isEmpty()) {
       facts.put(Fact.OWNER, order.owner());
       facts.put(Fact.TABLE, written);
@@ -53,10 +47,7 @@ public record Ownership(ReplicaOrder order, Replication wanted, Replica replica)
     return facts;
   }
 
-  /**
-   * Fails if another task has filled the replica from another source. Returns a warning if this
-   * task has, or if it keeps those rows.
-   */
+  /** A warning if the replica was filled from another source, or through another address. */
   public Optional<String> conflict(Map<Fact, String> facts) {
     if (order.owner().isEmpty()
         || replica.columns().isEmpty()
@@ -67,20 +58,16 @@ public record Ownership(ReplicaOrder order, Replication wanted, Replica replica)
     }
     String owner = replica.fact(Fact.OWNER);
     String problem =
-        "%s is the replica of %s in another source, written by the job %s"
+        "%s is the replica of %s in another source or at another address, written by the job %s"
             .formatted(
                 String.join(".", replica.table().parts()),
                 replica.fact(Fact.TABLE),
                 owner.replaceFirst(" ", " and its task "));
-    if (wanted.deletes() && !isOwner()) {
-      throw CopyErrors.invalid(
-          problem + ". Give each source its own \"schema\" in \"into\", or drop the replica");
-    }
     return Optional.of(
         WarningCode.REPLICA_OTHER_SOURCE.prefix()
             + problem
             + (wanted.deletes()
-                ? ". Its rows have been replaced."
+                ? ". This task replaces its rows. Give each source its own \"schema\" in \"into\", or use the same data source in both jobs."
                 : ". Rows with the same key replace each other, and that job removes this one's rows unless it has \"deletes: false\" too."));
   }
 }

@@ -32,8 +32,6 @@ public record ReplicaRecord(Map<Fact, String> facts) {
     SOURCE,
     /** A hash of the source's URL and of the table's full name. */
     ADDRESS,
-    /** Whether row-level security applied to the source. */
-    ROW_SECURITY,
     VERIFIED,
     /** Set while the {@link Totals} differ although the values are equal. */
     FALSE_ALARM,

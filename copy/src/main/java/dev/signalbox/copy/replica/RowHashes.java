@@ -10,6 +10,7 @@ import java.math.BigDecimal;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Hashes rows so that a wider type, or a new column without values, changes nothing. */
@@ -44,9 +45,15 @@ final class RowHashes {
   }
 
   static long of(List<String> names, List<Value> row) {
+    return of(names, row, _ -> true);
+  }
+
+  static long of(List<String> names, List<Value> row, Predicate<String> included) {
     long sum = 1;
     for (int i = 0; i < row.size(); i++) {
-      sum += row.get(i) instanceof Value.Null ? 0 : hash(names.get(i).hashCode(), text(row.get(i)));
+      if (!(row.get(i) instanceof Value.Null) && included.test(names.get(i))) {
+        sum += hash(names.get(i).hashCode(), text(row.get(i)));
+      }
     }
     return mix(sum);
   }

@@ -85,21 +85,23 @@ public record SourceTable(TableName name, List<TargetColumn> columns, String rel
     return TargetColumn.find(columns, column);
   }
 
-  /** The first of these columns that it has. It must be a date or a timestamp. */
-  public Optional<String> dateColumn(Session source, List<String> patterns) {
-    Optional<TargetColumn> found =
-        patterns.stream()
-            .flatMap(
-                pattern ->
-                    columns.stream()
-                        .filter(each -> SourceTables.namesColumn(pattern, name, each.name())))
-            .findFirst();
-    if (found.isPresent() && source.product() != Product.SQLITE && !isTime(found.get())) {
-      throw CopyErrors.invalid(
-          "the date column %s is %s, and not a date or a timestamp; use \"convert\""
-              .formatted(Quoting.quote(found.get().name()), found.get().typeName()));
+  /** Those of these columns that it has. Each must be a date or a timestamp. */
+  public List<String> dateColumns(Session source, List<String> patterns) {
+    List<TargetColumn> found =
+        columns.stream()
+            .filter(
+                each ->
+                    patterns.stream()
+                        .anyMatch(pattern -> SourceTables.namesColumn(pattern, name, each.name())))
+            .toList();
+    for (TargetColumn column : found) {
+      if (source.product() != Product.SQLITE && !isTime(column)) {
+        throw CopyErrors.invalid(
+            "the date column %s is %s, and not a date or a timestamp; use \"convert\""
+                .formatted(Quoting.quote(column.name()), column.typeName()));
+      }
     }
-    return found.map(TargetColumn::name);
+    return TargetColumn.names(found);
   }
 
   public static boolean isTime(TargetColumn column) {

@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
  * Counts and sums over the rows that a run does not read, because their cursor is too old. They
  * cost one scan, and differ between a source and its replica after most changes of such rows.
  *
- * @param sums by a name that is the same in each database
+ * @param sums by a word and the column's name in lower case
  */
 public record Totals(long rows, Map<String, String> sums) {
   /** MySQL's TO_SECONDS counts from the year 0. */
@@ -39,7 +39,7 @@ public record Totals(long rows, Map<String, String> sums) {
     if (cursor.kind() != Cursor.Kind.NUMBER) {
       String seconds = seconds(session, own);
       items.put(
-          "cursor",
+          "seconds " + cursor.name().toLowerCase(Locale.ROOT),
           session.product() == Product.POSTGRES
               ? "sum(floor(" + seconds + ")::bigint)"
               : "sum(" + seconds + ")");
@@ -101,18 +101,19 @@ public record Totals(long rows, Map<String, String> sums) {
   }
 
   /**
-   * Whether these totals of a source show that its replica is wrong. The source is counted after
-   * its rows were read, and a change since then can only have taken rows away.
+   * The columns in which these totals of a source differ from its replica's. Missing rows count as
+   * a difference of the cursor. The source is counted after its rows were read, and a change since
+   * then can only have taken rows away.
    */
-  public boolean contradict(Totals replica) {
-    return rows > replica.rows
-        || (rows == replica.rows
-            && sums.entrySet().stream()
-                .anyMatch(
-                    sum ->
-                        !replica
-                            .sums
-                            .getOrDefault(sum.getKey(), sum.getValue())
-                            .equals(sum.getValue())));
+  public List<String> differing(Totals replica, Cursor cursor) {
+    if (rows != replica.rows) {
+      return rows > replica.rows ? List.of(cursor.name().toLowerCase(Locale.ROOT)) : List.of();
+    }
+    return sums.entrySet().stream()
+        .filter(
+            sum -> !replica.sums.getOrDefault(sum.getKey(), sum.getValue()).equals(sum.getValue()))
+        .map(sum -> sum.getKey().split(" ", 2)[1])
+        .distinct()
+        .toList();
   }
 }

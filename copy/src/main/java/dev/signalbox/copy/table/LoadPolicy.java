@@ -47,6 +47,10 @@ public interface LoadPolicy {
   /** The same for a replace. It may run more than once. */
   void beforeReplace(Session session, TableName table) throws SQLException, IOException;
 
+  /** Runs before a window's load removes {@code rows}, which follow FROM, from other windows. */
+  void beforeMove(Session session, TargetColumn column, String rows)
+      throws SQLException, IOException;
+
   /**
    * Runs when all rows are written, and before they become visible. An exception undoes the load.
    *

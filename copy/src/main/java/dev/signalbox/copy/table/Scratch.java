@@ -5,6 +5,7 @@ import dev.signalbox.copy.db.Session.Product;
 import dev.signalbox.copy.db.TableName;
 import dev.signalbox.copy.db.TargetColumn;
 import dev.signalbox.copy.type.Conversion;
+import dev.signalbox.core.job.CopySpec;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.util.List;
@@ -63,13 +64,16 @@ record Scratch(TableName name, List<TargetColumn> columns) {
     }
   }
 
-  /** Deletes the rows of another table whose keys this one has, and returns their number. */
-  long removeFrom(Session session, TableName table, List<String> keys) throws SQLException {
-    List<String> names = TargetColumn.names(TargetColumn.match(keys, columns));
+  /** Deletes the rows of other windows whose keys this table has, and returns their number. */
+  long removeMoved(Session session, TableName table, LoadPolicy policy, CopySpec spec)
+      throws SQLException, IOException {
+    List<String> names = TargetColumn.names(TargetColumn.match(spec.keys(), columns));
+    String rows =
+        "%1$s where (%2$s) in (select %2$s from %3$s)"
+            .formatted(session.quote(table), session.quote(names, ", "), session.quote(name));
+    policy.beforeMove(session, TargetColumn.find(columns, spec.column()).orElseThrow(), rows);
     if (session.product() != Product.MYSQL) {
-      return session.change(
-          "delete from %1$s where (%2$s) in (select %2$s from %3$s)"
-              .formatted(session.quote(table), session.quote(names, ", "), session.quote(name)));
+      return session.change("delete from " + rows);
     }
     // The column's collation may take two keys of the source as equal.
     String matches =

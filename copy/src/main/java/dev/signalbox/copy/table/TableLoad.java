@@ -444,7 +444,7 @@ public final class TableLoad implements AutoCloseable {
     }
     long moved =
         findsMovedRows()
-            ? new Scratch(destination, columns).removeFrom(session, target, spec.keys())
+            ? new Scratch(destination, columns).removeMoved(session, target, policy, spec)
             : 0;
     if (moved > 0) {
       notes.add("Removed the rows that have moved here from other windows: " + moved + ".");

@@ -97,7 +97,7 @@ record DriverCopy(Session session, DriverLoad load, LoadPolicy policy) {
     return Long.parseLong(session.string("select count(*) from " + from + " where " + condition));
   }
 
-  private String window(RowSource rows) throws SQLException {
+  private String window(RowSource rows) throws SQLException, IOException {
     TargetColumn column =
         TargetColumn.find(load.stagedColumns(), spec().column())
             .orElseThrow(
@@ -108,11 +108,20 @@ record DriverCopy(Session session, DriverLoad load, LoadPolicy policy) {
         rows.columns(Product.OTHER, true).get(load.stagedColumns().indexOf(column));
     String condition = policy.window(source, column).condition(session, column, true);
     policy.window().requireAll(rows.count(), count(staged(), condition), spec().column());
+    if (spec().keys().isEmpty()) {
+      return condition;
+    }
     // A row with one of the new keys has moved here from another window.
-    return spec().keys().isEmpty()
-        ? condition
-        : "(%s or exists (select 1 from %s s where %s))"
-            .formatted(condition, staged(), sameKeys("s", session.quote(load.target().table())));
+    String known =
+        "exists (select 1 from %s s where %s)"
+            .formatted(staged(), sameKeys("s", session.quote(load.target().table())));
+    if (load.exists()) {
+      policy.beforeMove(
+          session,
+          column,
+          "%s where not (%s) and %s".formatted(session.quote(load.target()), condition, known));
+    }
+    return "(%s or %s)".formatted(condition, known);
   }
 
   /** The condition that {@code table} has no row with the keys of the outer row. */

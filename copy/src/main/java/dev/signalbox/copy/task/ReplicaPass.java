@@ -3,6 +3,8 @@ package dev.signalbox.copy.task;
 import dev.signalbox.copy.db.CopyErrors;
 import dev.signalbox.copy.db.Session;
 import dev.signalbox.copy.db.TableName;
+import dev.signalbox.copy.db.TargetColumn;
+import dev.signalbox.copy.replica.ChangedRows;
 import dev.signalbox.copy.replica.KeyDigests;
 import dev.signalbox.copy.replica.Ownership;
 import dev.signalbox.copy.replica.Replica;
@@ -15,11 +17,13 @@ import dev.signalbox.copy.task.ReplicaUpdate.Thoroughness;
 import dev.signalbox.core.dataset.ReplicaOrder;
 import dev.signalbox.core.job.Datasource;
 import dev.signalbox.core.job.Replication;
+import dev.signalbox.core.report.ReplicaFacts;
 import dev.signalbox.sql.child.Copy;
 import dev.signalbox.sql.database.RejectedException;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -29,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 
 /** One copy of a table's rows into its replica. It starts again if another run has come between. */
 final class ReplicaPass implements AutoCloseable {
-  static final String FULL_OUTPUT = "full";
+  static final String FULL_OUTPUT = ReplicaFacts.FULL;
 
   /** A pass is repeated only because another run has succeeded, or once for each other reason. */
   private static final int TRIES_MAX = 20;
@@ -159,7 +163,7 @@ final class ReplicaPass implements AutoCloseable {
 
     task.check(source.database());
     task.read(source.database(), plan.query(), plan::adjusted, !storesRows);
-    if (ranges.isEmpty() && !verificationIsDue && !task.hasFailed()) {
+    if (ranges.isEmpty() && !task.hasFailed()) {
       plan.countUnread(report);
     }
     return new Result(
@@ -179,17 +183,28 @@ final class ReplicaPass implements AutoCloseable {
         new HashMap<>(ownership.facts(source, context.source().url(), plan.table()));
     warning = ownership.conflict(facts);
     if (warning.isPresent() && !ownership.isOwner()) {
-      // Merged rows do not make the replica this task's.
-      facts.clear();
+      if (wanted.deletes()) {
+        // Before the commit, so that a strict job leaves the other one's rows.
+        source.log(warning.get());
+        warning = Optional.empty();
+      } else {
+        // Merged rows do not make the replica this task's.
+        facts.clear();
+      }
     }
     if (plan.isFull()) {
       facts.putAll(Map.of(Fact.VERIFIED, Verification.now(), Fact.FALSE_ALARM, ""));
     }
-    String dateColumn = plan.table().dateColumn(source, wanted.options().dateColumns()).orElse("");
-    if (!dateColumn.isEmpty() && replica.record().isEmpty()) {
+    List<String> dateColumns = plan.table().dateColumns(source, wanted.options().dateColumns());
+    if (!dateColumns.isEmpty() && replica.record().isEmpty()) {
       throw CopyErrors.invalid("\"date-column\" needs a target that can merge rows");
     }
-    return new ReplicaReport(replica, facts, dateColumn, order.recorded(), verifies);
+    List<String> lasting =
+        TargetColumn.names(plan.table().columns()).stream()
+            .filter(name -> !replica.lacks(name))
+            .toList();
+    return new ReplicaReport(
+        replica, facts, new ChangedRows(dateColumns, lasting), order.recorded(), verifies);
   }
 
   @Override

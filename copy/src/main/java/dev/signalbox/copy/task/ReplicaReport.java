@@ -33,25 +33,27 @@ final class ReplicaReport {
 
   private final Replica replica;
   private final Map<Fact, String> facts;
-  private final boolean dated;
   private final boolean counts;
   private final ChangedRows changes;
   private final Map<String, String> outputs = new TreeMap<>();
   private final long recorded;
   private @Nullable Comparison comparison;
-  private boolean contradicted;
+  private List<String> differing = List.of();
 
   /**
    * @param recorded the last sequence number that the replica's dataset has
    * @param counts whether the changed rows are counted even without a date column
    */
   ReplicaReport(
-      Replica replica, Map<Fact, String> facts, String dateColumn, long recorded, boolean counts) {
+      Replica replica,
+      Map<Fact, String> facts,
+      ChangedRows changes,
+      long recorded,
+      boolean counts) {
     this.replica = replica;
     this.facts = new HashMap<>(facts);
-    this.dated = !dateColumn.isEmpty();
     this.counts = counts;
-    this.changes = new ChangedRows(dateColumn);
+    this.changes = changes;
     // A cluster that was restored from a backup has lost changes that the replica has forgotten.
     this.recorded =
         recorded < replica.record().orElse(ReplicaRecord.NONE).number(Fact.SINCE) ? 0 : recorded;
@@ -70,13 +72,21 @@ final class ReplicaReport {
 
   void beforeMerge(Session target, LoadPolicy.Merged rows, List<String> keys)
       throws SQLException, IOException {
-    if (dated || counts) {
+    if (changes.isDated() || counts) {
       changes.beforeMerge(target, rows, keys);
     }
   }
 
   void beforeReplace(Session target, TableName table) throws SQLException, IOException {
     changes.beforeReplace(target, table);
+  }
+
+  void beforeMove(Session target, TargetColumn column, String rows)
+      throws SQLException, IOException {
+    ChangedTimes left = ChangedRows.timesIn(target, column, rows);
+    if (!left.equals(ChangedTimes.NONE)) {
+      outputs.put(ReplicaFacts.MOVED, left.text());
+    }
   }
 
   /** Stores the changes before the rows, because not every database can commit both at once. */
@@ -87,7 +97,7 @@ final class ReplicaReport {
           ReplicaFacts.CHECKED,
           checked.stream().map(String::valueOf).collect(Collectors.joining(",")));
     }
-    if (dated) {
+    if (changes.isDated()) {
       ChangedTimes own = changes.times(target, replica.table(), content);
       ReplicaRecord stored =
           ReplicaRecord.change(target, replica.table(), old -> withChanges(old, own));
@@ -102,8 +112,9 @@ final class ReplicaReport {
   /** Changes are reported again until the dataset has recorded them, so that a crash loses none. */
   private ReplicaRecord withChanges(ReplicaRecord old, ChangedTimes own) {
     boolean pending = recorded < old.number(Fact.SEQUENCE);
+    // A target that is behind its dataset was restored, and so were the tables of its models.
     ChangedTimes earlier =
-        recorded == 0
+        (recorded == 0 || recorded > old.number(Fact.SEQUENCE))
             ? ChangedTimes.ALL
             : pending ? ChangedTimes.parse(old.get(Fact.CHANGES)) : ChangedTimes.NONE;
     return old.with(
@@ -121,12 +132,10 @@ final class ReplicaReport {
     TargetColumn cursor = TargetColumn.find(columns, with.cursor().name()).orElseThrow();
     // A cursor that has become text cannot be compared.
     if (target.product() == Product.SQLITE || cursor.type().id() != TypeId.VARCHAR) {
-      contradicted =
-          with.source()
-              .contradict(
-                  Totals.of(
-                      target, target.quote(replica.table()), columns, with.cursor(), with.start()));
-      if (!contradicted) {
+      Totals own =
+          Totals.of(target, target.quote(replica.table()), columns, with.cursor(), with.start());
+      differing = with.source().differing(own, with.cursor());
+      if (differing.isEmpty()) {
         facts.put(Fact.FALSE_ALARM, "");
       }
     }
@@ -142,9 +151,19 @@ final class ReplicaReport {
     }
   }
 
-  /** Whether rows that were not read seem to differ, and have not been verified since. */
-  boolean isSuspicious() {
-    return contradicted && replica.fact(Fact.FALSE_ALARM).isEmpty();
+  /** The columns that seem to differ in rows that were not read, unless that was a false alarm. */
+  List<String> suspiciousColumns() {
+    return replica.fact(Fact.FALSE_ALARM).isEmpty() ? differing : List.of();
+  }
+
+  /**
+   * Whether the source has other versions of such rows. An edit of the replica leaves no such
+   * trace.
+   */
+  boolean cursorsDiffer() {
+    Comparison with = comparison;
+    return with != null
+        && suspiciousColumns().stream().anyMatch(with.cursor().name()::equalsIgnoreCase);
   }
 
   long changedRows() {

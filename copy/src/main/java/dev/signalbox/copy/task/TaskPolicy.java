@@ -140,6 +140,14 @@ final class TaskPolicy implements LoadPolicy {
   }
 
   @Override
+  public void beforeMove(Session session, TargetColumn column, String rows)
+      throws SQLException, IOException {
+    if (update != null) {
+      update.report().beforeMove(session, column, rows);
+    }
+  }
+
+  @Override
   public void verify(Session session, TableName table, Optional<String> content, boolean complete)
       throws SQLException, IOException {
     if (update != null) {

@@ -12,6 +12,7 @@ import dev.signalbox.copy.replica.ReplicaRecord.Fact;
 import dev.signalbox.copy.replica.SourceTable;
 import dev.signalbox.core.job.Replication;
 import dev.signalbox.core.report.ReplicaFacts;
+import dev.signalbox.core.text.Quoting;
 import dev.signalbox.core.warning.WarningCode;
 import dev.signalbox.sql.child.Copy;
 import dev.signalbox.sql.database.RejectedException;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * After an ordinary pass, compares all values by ranges of keys, and copies the ranges that differ.
@@ -53,7 +55,19 @@ record Verification(ReplicaConnections connections, ReplicaPass.Result pass) {
       return pass.outputs();
     }
     boolean asked = pass.verificationIsDue();
-    if (!asked && !pass.report().isSuspicious()) {
+    List<String> suspicious = pass.report().suspiciousColumns();
+    if (!asked && suspicious.isEmpty()) {
+      return pass.outputs();
+    }
+    if (!asked && periodMs(connections.context()) == 0 && !pass.report().cursorsDiffer()) {
+      // Somebody may have erased these values in the replica, and only "verify" allows to undo
+      // that.
+      log(
+          WarningCode.REPLICA_DIFFERS.prefix()
+              + "older rows of the replica differ from the source in %s, so one of them was changed without the cursor. To copy the source's values, run with -p %s=true, or set \"verify\"."
+                  .formatted(
+                      suspicious.stream().map(Quoting::quote).collect(Collectors.joining(", ")),
+                      Replication.VERIFY_PARAMETER));
       return pass.outputs();
     }
     log(
@@ -119,7 +133,7 @@ record Verification(ReplicaConnections connections, ReplicaPass.Result pass) {
     }
     Map<Fact, String> facts =
         new HashMap<>(Map.of(Fact.DIGESTS, source.pairs(replica), Fact.VERIFIED, started));
-    if (missed == 0 && pass.report().isSuspicious()) {
+    if (missed == 0 && !pass.report().suspiciousColumns().isEmpty()) {
       facts.put(Fact.FALSE_ALARM, "true");
     }
     store(facts);

@@ -16,6 +16,7 @@ import dev.signalbox.core.job.JobOrigin;
 import dev.signalbox.core.job.JobRules;
 import dev.signalbox.core.job.Replication;
 import dev.signalbox.core.job.RetryPolicy;
+import dev.signalbox.core.warning.Strictness;
 import dev.signalbox.rows.output.Frame.Column;
 import dev.signalbox.rows.output.JsonText;
 import dev.signalbox.rows.output.Value;
@@ -65,6 +66,7 @@ final class Copies implements AutoCloseable {
   CopySettings settings = CopySettings.NONE;
   Map<String, String> params = Map.of();
   ReplicaOrder replica = ReplicaOrder.NONE;
+  Strictness strictness = Strictness.NONE;
 
   /** The directory of drop-in drivers. */
   String drivers = "";
@@ -126,6 +128,7 @@ final class Copies implements AutoCloseable {
       String from, String query, CopySpec spec, String id, Map<String, String> outputs)
       throws Exception {
     logged.reset();
+    log.begin(strictness);
     try (Copy copy =
         Copy.load(
             new Copy.Context(

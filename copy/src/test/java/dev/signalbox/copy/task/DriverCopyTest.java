@@ -346,7 +346,8 @@ class DriverCopyTest {
     String first = copies.log();
     copies.sql(shop, "update t set n = 1, dt = '2026-03-02' where id = 2");
     copies.params = Map.of("window_start", "2026-03-02", "window_end", "2026-03-03");
-    copies.replicate(shop, Copies.windowReplica(url("other"), "t", "dt"));
+    assertThat(copies.replicate(shop, Copies.windowReplica(url("other"), "t", "dt")))
+        .hasEntrySatisfying("moved", days -> assertThat(days).matches("2026-03-01(T00)?"));
     assertThat(ids("other", "t")).containsExactly("[\"1-0\"]", "[\"2-1\"]");
     assertThat(first).contains("signalbox backfill");
   }

@@ -400,10 +400,10 @@ abstract class FollowingTablesContract {
     assertThat(copies.log()).contains("Warning: the run has only window_date", "UTC");
   }
 
-  private void replicateDay(OwnDriver source, int day) throws Exception {
+  private Map<String, String> replicateDay(OwnDriver source, int day) throws Exception {
     copies.params =
         Map.of("window_start", "2026-03-0" + day, "window_end", "2026-03-0" + (day + 1));
-    copies.replicate(source.url, Copies.windowReplica(target.url, "t", "seen"));
+    return copies.replicate(source.url, Copies.windowReplica(target.url, "t", "seen"));
   }
 
   @Test
@@ -414,7 +414,8 @@ abstract class FollowingTablesContract {
             "insert into t values (1, 'a', '2026-03-01'), (1, 'b', '2026-03-01')");
     replicateDay(source, 1);
     source.execute("update t set seen = '2026-03-02' where shop = 'b'");
-    replicateDay(source, 2);
+    assertThat(replicateDay(source, 2)).containsEntry("moved", "2026-03-01");
+    assertThat(replicateDay(source, 2)).doesNotContainKey("moved");
     assertThat(target.select("select * from t"))
         .containsExactlyInAnyOrderElementsOf(source.select("select * from t"));
   }

@@ -12,6 +12,7 @@ import dev.signalbox.core.job.Replication;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.registry.RegistryCommand;
+import dev.signalbox.core.run.Cause;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.schedule.DataWindow;
@@ -125,6 +126,10 @@ class PlatformDaysTest {
     private final Set<LocalDate> hidden = new HashSet<>();
     private final Map<String, Stage> stages = new HashMap<>();
     private final Set<LocalDate> changedSinceRun = new HashSet<>();
+
+    /** The days since whose run a column has come or gone, which only a repair may repeat. */
+    private final Set<LocalDate> reshapedSinceRun = new HashSet<>();
+
     private List<Map<String, String>> replica = List.of();
     private List<Map<String, String>> backup = List.of();
     private @Nullable List<Map<String, String>> staged;
@@ -270,7 +275,10 @@ class PlatformDaysTest {
                 .next();
         return Outcome.exited(0).with(Map.of(Check.COUNT_OUTPUT + 0, count));
       }
-      model(run.spec().name(), DataWindow.of(run.submission().params()).orElseThrow());
+      model(
+          run.spec().name(),
+          DataWindow.of(run.submission().params()).orElseThrow(),
+          run.submission().cause() == Cause.BACKFILL);
       return Outcome.exited(0);
     }
 
@@ -310,6 +318,9 @@ class PlatformDaysTest {
       copiedAt = cluster.now();
       List<Map<String, String>> before = replica;
       replica = target.select("select * from orders");
+      if (!columnsOf(before).equals(columnsOf(replica))) {
+        reshapedSinceRun.addAll(model("revenue").keySet());
+      }
       Stream.concat(before.stream(), replica.stream())
           .filter(row -> !(before.contains(row) && replica.contains(row)))
           .forEach(row -> changedSinceRun.add(dayOf(row)));
@@ -326,6 +337,10 @@ class PlatformDaysTest {
           hidden.addAll(List.of(dayOf(row), dayOf(own)));
         }
       }
+    }
+
+    private static Set<String> columnsOf(List<Map<String, String>> rows) {
+      return rows.stream().flatMap(row -> row.keySet().stream()).collect(Collectors.toSet());
     }
 
     /** Reads the view once after each copy. */
@@ -348,7 +363,7 @@ class PlatformDaysTest {
       return models.computeIfAbsent(job, _ -> new HashMap<>());
     }
 
-    private void model(String job, DataWindow window) throws SQLException {
+    private void model(String job, DataWindow window, boolean repairs) throws SQLException {
       LocalDate first = LocalDate.parse(window.start().substring(0, 10));
       if (job.equals("monthly")) {
         first
@@ -368,7 +383,8 @@ class PlatformDaysTest {
         assertThat(copiedAt)
             .as("the copy that %s reads for %s; %s", job, first, where())
             .isAfterOrEqualTo(start(first.plusDays(1)));
-        boolean changed = job.equals("revenue") && changedSinceRun.remove(first);
+        boolean reshaped = job.equals("revenue") && reshapedSinceRun.remove(first) && repairs;
+        boolean changed = (job.equals("revenue") && changedSinceRun.remove(first)) || reshaped;
         if (model(job).put(first, of(staged(), first)) != null && job.equals("revenue")) {
           assertThat(changed).as("%s runs again only after a change; %s", first, where()).isTrue();
           reruns++;

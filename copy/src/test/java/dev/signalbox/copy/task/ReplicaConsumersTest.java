@@ -7,6 +7,8 @@ import dev.signalbox.core.dataset.DatasetRequest;
 import dev.signalbox.core.dataset.Hold;
 import dev.signalbox.core.dataset.query.LimitNotes;
 import dev.signalbox.core.dataset.query.PartStates;
+import dev.signalbox.core.dataset.query.RepairPlan;
+import dev.signalbox.core.dataset.query.UnseenChanges;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Check;
 import dev.signalbox.core.job.Replication;
@@ -23,6 +25,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -152,6 +155,117 @@ class ReplicaConsumersTest {
     until(7);
     outcomes.remove("stage");
     assertThat(until(8)).containsExactly("revenue 06", "revenue 07", "stage 07");
+  }
+
+  private static String query(String name, String keys, String table) {
+    return "name: %s\ndatasource: w\nsql: select * from %s\n%s\n".formatted(name, table, keys);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aTableInSqlIsAnInputOnlyWithADateColumn(boolean dated) throws Exception {
+    register(
+        SHOP + "schedule: '0 0 * * *'",
+        query("direct", "schedule: '0 3 * * *'\nwindow: 1d", "orders"),
+        query(
+            "stage",
+            "schedule: '0 3 * * *'\nwindow: 1d\ninto: {datasource: w, table: staged, mode: replace}",
+            "orders"),
+        query("behind", "schedule: '0 4 * * *'\nwindow: 1d", "staged"));
+    if (dated) {
+      changes(1, "");
+    }
+    until(5);
+    if (dated) {
+      changes(2, "2026-03-02");
+    }
+    assertThat(until(6)).containsExactly("behind 05", "direct 05", "stage 05");
+
+    cluster.repair("shop", "direct", "behind");
+
+    assertThat(ran).hasSize(dated ? 2 : 0).isSubsetOf("behind 02", "direct 02");
+    outcomes.put("orders", Outcome.exited(1));
+    assertThat(until(7)).contains("behind 06", "direct 06", "stage 06");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void aRunningBalanceIsRepairedFromTheChangedDayOn(int atOnce) throws Exception {
+    register(
+        SHOP + "schedule: '0 0 * * *'",
+        """
+        name: balance
+        on: {all: [w.orders]}
+        tasks:
+          before: {wait-for: {dataset: balance, previous: true}}
+          add: {needs: before, command: [model], produces: balance}
+        """);
+    changes(1, "");
+    until(6);
+    cluster.repair("balance");
+    assertThat(ran).isEmpty();
+    changes(2, "2026-03-02");
+    assertThat(until(7)).containsExactly("balance 02", "balance 06");
+    assertThat(new PartStates(cluster.state).problem("balance"))
+        .contains(PartStates.Status.OUTDATED);
+
+    cluster.repairsAtOnce = atOnce;
+    cluster.repair("balance");
+
+    assertThat(ran).containsExactly("balance 03", "balance 04", "balance 05", "balance 06");
+    assertThat(new PartStates(cluster.state).problem("balance")).isEmpty();
+  }
+
+  @Test
+  void aCopyWithoutAWindowStartsOnlyTheChangedDays() throws Exception {
+    register(SHOP + "schedule: '0 0 * * *'", SHOP.replace("name: shop", "name: now"), REVENUE);
+    changes(1, "");
+    until(5);
+    changes(2, "2026-03-02");
+
+    cluster.run("now", Map.of());
+
+    assertThat(ran).containsExactly("revenue 02");
+  }
+
+  @Test
+  void theDayThatARowHasLeftIsOutdatedButDoesNotStart() throws Exception {
+    register(SHOP.replace(": w}", ": w, mode: window, column: d}") + "schedule: '@daily'", REVENUE);
+    until(5);
+    outcomes.put("orders", Outcome.exited(0).with(Map.of("moved", "2026-03-02")));
+    assertThat(until(6)).containsExactly("revenue 05");
+
+    cluster.repair("revenue");
+
+    assertThat(ran).containsExactly("revenue 02");
+    assertThat(new LimitNotes(cluster.state, 0).untracked("revenue", _ -> true)).isEmpty();
+  }
+
+  private List<String> unseen(String job) {
+    var scope = new RepairPlan.Scope(List.of(job), 0, Long.MAX_VALUE, "", Set.of());
+    return new UnseenChanges(cluster.state, scope).sentences(_ -> true);
+  }
+
+  @Test
+  void aRepairSaysWhichChangesItCannotSee() throws Exception {
+    register(
+        SHOP.replace("'*'", "'*', cursor: changed") + "schedule: '0 0 * * *'",
+        REVENUE,
+        "name: joined\non: {all: [w.orders, w.stock]}\ncommand: [model]",
+        query("direct", "schedule: '0 3 * * *'", "stock"));
+    changes(1, "");
+    until(3);
+    assertThat(unseen("revenue")).isEmpty();
+    assertThat(unseen("joined")).anyMatch(text -> text.startsWith("changed rows of w.stock "));
+    assertThat(unseen("direct")).singleElement().asString().contains("w.stock in job direct");
+
+    outcomes.put("orders", Outcome.exited(0).with(Map.of("sequence", "2", "full", "false")));
+    until(4);
+    assertThat(unseen("revenue")).singleElement().asString().contains("w.orders", "verify");
+    outcomes.put(
+        "orders", Outcome.exited(0).with(Map.of("sequence", "3", "full", "false", "missed", "0")));
+    until(5);
+    assertThat(unseen("revenue")).isEmpty();
   }
 
   private void registerTwoStages() {

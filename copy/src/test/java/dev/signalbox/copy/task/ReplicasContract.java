@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.signalbox.core.dataset.ReplicaOrder;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Replication;
+import dev.signalbox.core.warning.Strictness;
 import dev.signalbox.jobfile.JobFile;
 import dev.signalbox.sql.child.TestDatabase;
 import java.nio.charset.StandardCharsets;
@@ -19,9 +20,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a replica notices, verifies, leaves out and refuses. */
 abstract class ReplicasContract {
+  private static final String TABLE =
+      "create table t (id integer primary key, changed integer, price decimal(8,2), name varchar(20), placed date)";
+
   private final TestDatabase database;
   @TempDir Path dir;
   Copies copies;
@@ -43,7 +49,7 @@ abstract class ReplicasContract {
             "America/New_York");
     copies.replica = new ReplicaOrder("shop copy", "shop", 0, List.of(), false);
     source.execute(
-        "create table t (id integer primary key, changed integer, price decimal(8,2), name varchar(20), placed date)",
+        TABLE,
         IntStream.range(0, 1_000)
             .mapToObj(
                 id -> "(%d, %1$d, %1$d.5, 'n%1$d', '2026-01-%02d')".formatted(id, 1 + id % 28))
@@ -117,7 +123,7 @@ abstract class ReplicasContract {
   }
 
   @Test
-  void anOrdinaryRunNoticesARestoreAnImplausibleCursorAndAFilledColumn() throws Exception {
+  void anOrdinaryRunCorrectsARestoreAndAnImplausibleCursor() throws Exception {
     String keys = "cursor: changed, overlap: 0";
     source.execute(
         "update t set changed = 1000 + id, name = null where id < 60",
@@ -125,7 +131,6 @@ abstract class ReplicasContract {
     replicate(keys);
     for (List<String> change :
         List.of(
-            List.of("update t set name = 'filled' where id < 60"),
             List.of(
                 "update t set changed = id, price = 1 where id < 60",
                 "insert into t (id, changed) values (1001, 2000000000)"),
@@ -137,6 +142,76 @@ abstract class ReplicasContract {
       assertEqual();
     }
     assertThat(replicate(keys)).doesNotContainKey("missed");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void withoutVerifyAValueThatOnlyTheReplicaLacksStaysAway(boolean erased) throws Exception {
+    String keys = "cursor: changed, overlap: 0";
+    source.execute("update t set name = null where id < 60");
+    replicate(keys);
+    if (erased) {
+      target.execute("update t set name = null where id < 120");
+    } else {
+      source.execute("update t set name = 'filled' where id < 60");
+    }
+    List<Map<String, String>> before = target.select("select * from t order by id");
+
+    replicate(keys);
+
+    assertThat(copies.log()).contains("Warning: older rows of the replica", "\"name\"");
+    assertThat(target.select("select * from t order by id")).isEqualTo(before);
+    assertThat(replicate(keys + ", verify: 7d")).containsEntry("missed", "60");
+    assertEqual();
+    replicate(keys);
+    assertThat(copies.log()).doesNotContain("Warning");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "cursor: changed, "})
+  void eachDateColumnOfATableCounts(String cursor) throws Exception {
+    String keys = cursor + "date-column: [t.placed, t.shipped]";
+    source.execute("alter table t add column shipped date", "update t set shipped = placed");
+    replicate(keys);
+    source.execute(
+        "update t set shipped = '2026-02-03', changed = 2000 where id = 1",
+        "update t set shipped = '2026-02-07', changed = 2000 where id = 5");
+    assertThat(replicate(keys))
+        .containsEntry("changed", "2026-01-02,2026-01-06,2026-02-03,2026-02-07");
+    source.execute("delete from t where id = 5");
+    assertThat(replicate(keys)).containsEntry("changed", "2026-01-06,2026-02-07");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", ", deletes: false"})
+  void aColumnThatComesOrGoesInOldRowsNamesNoDays(String deletes) throws Exception {
+    String keys = "cursor: changed, date-column: placed" + deletes;
+    replicate(keys);
+    source.execute(
+        "alter table t add column note varchar(9)",
+        "insert into t (id, changed, placed, note) values (1000, 1000, '2026-02-01', 'new')");
+    assertThat(replicate(keys)).containsEntry("changed", "2026-02-01");
+
+    source.execute("alter table t add column channel varchar(9) default 'web'");
+    assertThat(replicate(keys)).containsEntry("changed", "all");
+    assertThat(replicate(keys)).containsEntry("changed", "");
+    if (deletes.isEmpty()) {
+      source.execute("alter table t drop column channel");
+      assertThat(replicate(keys)).containsEntry("changed", "all");
+    }
+  }
+
+  @Test
+  void aRestoredTargetHasLostUnknownDays() throws Exception {
+    String keys = "cursor: changed, date-column: placed";
+    replicate(keys);
+    target.execute("create table dump as select * from _signalbox_replicas");
+    assertThat(replicate(keys)).containsEntry("changed", "");
+    target.execute(
+        "delete from _signalbox_replicas", "insert into _signalbox_replicas select * from dump");
+
+    assertThat(replicate(keys)).containsEntry("changed", "all");
+    assertThat(replicate(keys)).containsEntry("changed", "");
   }
 
   @Test
@@ -198,22 +273,39 @@ abstract class ReplicasContract {
   }
 
   @Test
-  void anotherJobsSourceDoesNotReplaceTheRows() throws Exception {
+  void anotherStrictJobsSourceDoesNotReplaceTheRows() throws Exception {
     replicate("deletes: true");
     source = new OwnDriver(database, dir, "Europe/Berlin");
-    source.execute("create table t (id integer primary key)");
+    source.execute(TABLE);
     copies.replica = new ReplicaOrder("crm copy", "crm", 0, List.of(), false);
 
-    assertThatThrownBy(() -> replicate("deletes: true"))
-        .hasMessageContaining("written by the job shop");
+    copies.strictness = Strictness.accepting(List.of());
+    assertThatThrownBy(() -> replicate("deletes: true")).hasMessageContaining("the job is strict");
+    assertThat(copies.log()).contains("written by the job shop");
     assertThat(target.select("select id from t")).hasSize(1_000);
     // Merged rows do not change the replica's owner.
+    copies.strictness = Strictness.NONE;
     replicate("deletes: false");
-    assertThatThrownBy(() -> replicate("deletes: true"))
-        .hasMessageContaining("written by the job shop");
+    copies.strictness = Strictness.accepting(List.of());
+    assertThatThrownBy(() -> replicate("deletes: true")).hasMessageContaining("the job is strict");
     // The data source has moved, and keeps its name.
     copies.replica = new ReplicaOrder("renamed copy", "shop", 0, List.of(), false);
     replicate("deletes: true");
     assertEqual();
+  }
+
+  @Test
+  void anotherJobMayReachTheSourceByAnotherAddress() throws Exception {
+    replicate("deletes: true");
+    source = new OwnDriver(database, dir, "Europe/Berlin");
+    source.execute(TABLE, "insert into t (id) values (1)");
+    copies.replica = new ReplicaOrder("nightly copy", "standby", 0, List.of(), false);
+
+    replicate("deletes: true");
+
+    assertThat(copies.log()).contains("Warning: ", "written by the job shop");
+    assertThat(target.select("select id from t")).hasSize(1);
+    replicate("deletes: true");
+    assertThat(copies.log()).doesNotContain("Warning");
   }
 }

@@ -3,6 +3,7 @@ package dev.signalbox.copy.task;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.signalbox.core.warning.Strictness;
 import dev.signalbox.sql.child.TestDatabase;
 import java.util.List;
 import java.util.Map;
@@ -38,10 +39,15 @@ class ReplicasTest {
       source.execute(
           "alter table t enable row level security", "create policy few on t using (id < 2)");
 
-      assertThatThrownBy(() -> replicate(keys)).hasMessageContaining("row-security: true");
+      copies.strictness = Strictness.accepting(List.of());
+      assertThatThrownBy(() -> replicate(keys)).hasMessageContaining("the job is strict");
       assertThat(target.select("select id from t")).hasSize(1_000);
-      replicate(keys + ", row-security: true");
+      copies.strictness = Strictness.NONE;
+      replicate(keys);
+      assertThat(copies.log()).contains("Warning: row-level security", "row-security: true");
       assertThat(target.select("select id from t")).hasSize(2);
+      replicate(keys + ", row-security: true");
+      assertThat(copies.log()).doesNotContain("Warning");
     }
 
     @ParameterizedTest
@@ -55,6 +61,8 @@ class ReplicasTest {
       assertThat(replicate(keys)).doesNotContainKey("missed");
 
       source.execute("update t set changed = 0 where id = 5");
+      assertThat(replicate(keys + ", verify: 7d")).containsEntry("missed", "1");
+      source.execute("update t set at = at - interval '2 days' where id = 5");
 
       assertThat(replicate(keys)).containsEntry("missed", "1");
     }

@@ -7,6 +7,7 @@ import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.dataset.ChangeDatasets;
 import dev.signalbox.core.dataset.OffTimes;
 import dev.signalbox.core.dataset.query.RepairPlan;
+import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.Resources;
 import dev.signalbox.core.machine.ClusterCommand;
@@ -53,6 +54,7 @@ final class SimulatedCluster {
   private static final WorkerId WORKER = new WorkerId("n1");
 
   final State state = new State();
+  int repairsAtOnce = 1;
   private final Tasks tasks;
   private final Random random;
   private final List<Effect.StartAttempt> started = new ArrayList<>();
@@ -115,7 +117,8 @@ final class SimulatedCluster {
 
   private void repair(RepairPlan.Scope scope) throws Exception {
     new RepairPlan(state, scope, ScheduleTimes::past)
-        .orders(job -> new BackfillOrder("", job, "", 1, true, List.of(), "test", Map.of()))
+        .orders(
+            job -> new BackfillOrder("", job, "", repairsAtOnce, true, List.of(), "test", Map.of()))
         .forEach(order -> apply(new ScheduleCommand.BeginBackfill(order)));
     settle();
   }
@@ -137,10 +140,13 @@ final class SimulatedCluster {
   void settle() throws Exception {
     for (lead(); !started.isEmpty(); lead()) {
       Effect.StartAttempt next = started.remove(random.nextInt(started.size()));
+      Run run = state.run(next.key().run()).orElse(null);
+      // The state ends a wait for a dataset by itself.
+      if (run == null || run.taskSpec(next.task()).action() instanceof Action.DatasetWait) {
+        continue;
+      }
       nowMs += 10;
-      apply(
-          new AttemptCommand.ReportEnded(
-              next.key(), tasks.run(state.run(next.key().run()).orElseThrow(), next.task()), 0, 0));
+      apply(new AttemptCommand.ReportEnded(next.key(), tasks.run(run, next.task()), 0, 0));
     }
   }
 

@@ -71,6 +71,11 @@ final class OldReadiness {
     }
 
     @Override
+    public boolean followsOwnWrites() {
+      return false;
+    }
+
+    @Override
     public boolean warnsOfOlderData() {
       return false;
     }

@@ -18,7 +18,7 @@ final class CachedLineage extends Lineage {
   private final Map<String, List<String>> triggers = new LinkedHashMap<>();
 
   CachedLineage(Lineage lineage) {
-    super(lineage.jobs(), lineage.reported());
+    super(lineage);
   }
 
   @Override

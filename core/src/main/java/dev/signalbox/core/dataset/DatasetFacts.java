@@ -32,6 +32,11 @@ public interface DatasetFacts {
   }
 
   default Lineage lineage() {
-    return datasets().lineage(jobs());
+    return lineage(jobs());
+  }
+
+  /** The graph that these jobs would have. */
+  default Lineage lineage(JobRegistry jobs) {
+    return datasets().lineage(jobs, recordingRules());
   }
 }

@@ -4,6 +4,7 @@ import dev.signalbox.core.collect.ByName;
 import dev.signalbox.core.registry.DatasetGraph;
 import dev.signalbox.core.registry.JobRegistry;
 import dev.signalbox.core.registry.RegisteredJob;
+import dev.signalbox.core.report.ReplicaFacts;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.schedule.DataWindow;
 import dev.signalbox.core.schedule.Tick;
@@ -234,8 +235,17 @@ public class DatasetRecords {
   }
 
   /** The graph of these jobs and their datasets. */
-  public Lineage lineage(JobRegistry jobs) {
-    return new Lineage(jobs, reportedGraph);
+  Lineage lineage(JobRegistry jobs, RecordingRules rules) {
+    ByName<Dataset> updated = datasets;
+    return new Lineage(
+        jobs,
+        reportedGraph,
+        name ->
+            rules.knowsReplicas()
+                && Optional.ofNullable(updated.get(name))
+                    .flatMap(Replicas::lastOfRun)
+                    .flatMap(ReplicaFacts::changes)
+                    .isPresent());
   }
 
   public Optional<ReportedUse> reportedBy(String job) {

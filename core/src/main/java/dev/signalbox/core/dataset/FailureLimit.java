@@ -64,7 +64,7 @@ public final class FailureLimit {
     }
     if (dataset.isEmpty()) {
       return state.jobs().followersOf(job.name()).isEmpty()
-          && !Versions.followsItself(job)
+          && !Versions.followsItself(state, job)
           && !new JobWindows(state).hasRun(job, key, window);
     }
     Completeness.Share share = Completeness.share(state, dataset, job, key);

@@ -86,7 +86,7 @@ public final class JobChanges {
       return state.recordingRules().tracksFormerInputs()
           && (datasets.writtenBy(name).findAny().isPresent()
               || !state.runsOf(name).isEmpty()
-              || hasUnrecordedWrites(state, name, datasets.lineage(before)));
+              || hasUnrecordedWrites(state, name, state.lineage(before)));
     }
     String param = job.keys().param();
     return old != null

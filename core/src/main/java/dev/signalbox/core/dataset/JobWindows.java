@@ -62,6 +62,11 @@ public class JobWindows {
         .filter(Part::outdated);
   }
 
+  protected boolean followsOutdated(RegisteredJob job, String key, DataWindow window) {
+    return Versions.followsItself(state, job)
+        && marked(job, key, null).anyMatch(part -> Versions.affects(part.window(), window));
+  }
+
   /** Whether a producer's run for the window is outdated, and no other is under way. */
   public boolean isLeftOutdated(String dataset, String key, @Nullable DataWindow window) {
     return window != null
@@ -92,6 +97,12 @@ public class JobWindows {
     if (marked(job, key, replaces ? null : window)
             .anyMatch(part -> replaces || (window == null) == (part.window() == null))
         || state.datasets().isDeferred(DeferredKeys.Kind.OUTDATE::equals, job.name(), key)) {
+      return true;
+    }
+    // Such a run may start beside the previous window's, which has yet to mark it.
+    if (window != null
+        && Versions.awaitsOwnWrite(state, job)
+        && followsOutdated(job, key, window)) {
       return true;
     }
     boolean ran = window == null || hasRun(job, key, window);

@@ -24,9 +24,17 @@ public sealed class Lineage permits CachedLineage {
   private final JobRegistry jobs;
   private final DatasetGraph reported;
 
-  Lineage(JobRegistry jobs, DatasetGraph reported) {
+  /** Whether a dataset's updates say which times have changed. */
+  private final Predicate<String> isDated;
+
+  Lineage(JobRegistry jobs, DatasetGraph reported, Predicate<String> isDated) {
     this.jobs = jobs;
     this.reported = reported;
+    this.isDated = isDated;
+  }
+
+  Lineage(Lineage other) {
+    this(other.jobs, other.reported, other.isDated);
   }
 
   public JobRegistry jobs() {
@@ -54,14 +62,10 @@ public sealed class Lineage permits CachedLineage {
         .toList();
   }
 
-  /** The datasets that the job waits for or declares that it reads, without its own outputs. */
+  /** The datasets whose changes outdate the job's runs, without its own outputs. */
   public List<String> inputsOf(String job) {
     List<String> inputs =
-        jobs.datasets().ofJob(job).stream()
-            .filter(Lineage::isInput)
-            .map(DatasetEdge::dataset)
-            .distinct()
-            .toList();
+        ofJob(job).filter(this::isInput).map(DatasetEdge::dataset).distinct().toList();
     Set<String> outputs = inputs.isEmpty() ? Set.of() : outputsOf(job);
     return inputs.stream().filter(name -> !outputs.contains(name)).toList();
   }
@@ -69,17 +73,19 @@ public sealed class Lineage permits CachedLineage {
   /** The jobs that have the dataset among their {@link #inputsOf inputs}. */
   public List<String> consumersOf(String dataset) {
     List<String> readers =
-        jobs.datasets().ofDataset(dataset).stream()
-            .filter(Lineage::isInput)
-            .map(DatasetEdge::job)
-            .distinct()
-            .toList();
+        ofDataset(dataset).filter(this::isInput).map(DatasetEdge::job).distinct().toList();
     Set<String> producers = readers.isEmpty() ? Set.of() : producersOf(dataset);
     return readers.stream().filter(job -> !producers.contains(job)).toList();
   }
 
-  private static boolean isInput(DatasetEdge edge) {
-    return edge.kind().waits() || (edge.kind() == DatasetEdge.Kind.READS && edge.declared());
+  /**
+   * A table that was only found in SQL counts if its replica has a date column. Otherwise nobody
+   * has asked that the job follows its changes, and a repair must not repeat the job.
+   */
+  private boolean isInput(DatasetEdge edge) {
+    return edge.kind().waits()
+        || (edge.kind() == DatasetEdge.Kind.READS
+            && (edge.declared() || isDated.test(edge.dataset())));
   }
 
   /** The kind that the dataset's producers declare. If they disagree, the one that claims least. */

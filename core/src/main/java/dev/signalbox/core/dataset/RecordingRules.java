@@ -36,6 +36,11 @@ public class RecordingRules {
     return true;
   }
 
+  /** Whether a job that waits for its own previous window is outdated by a change of that. */
+  public boolean followsOwnWrites() {
+    return true;
+  }
+
   /** Whether a deleted job keeps its runs, and jobs remember their {@link FormerInputs}. */
   public boolean tracksFormerInputs() {
     return true;

@@ -29,16 +29,25 @@ public final class Replicas {
     return lastOfRun(state, dataset).flatMap(ReplicaFacts::changes).isPresent();
   }
 
+  /** Whether the dataset is a replica whose copies change earlier rows without saying which. */
+  public static boolean isUndated(DatasetFacts state, String dataset) {
+    return state.lineage().kindOf(dataset) == DatasetKind.SNAPSHOT
+        && lastCopy(state, dataset).isPresent()
+        && !isDated(state, dataset);
+  }
+
   static Optional<Announcement> lastOfRun(DatasetFacts state, String dataset) {
     return state
         .datasets()
         .get(dataset)
         .filter(_ -> state.recordingRules().knowsReplicas())
-        .flatMap(
-            each ->
-                each.updates().reversed().stream()
-                    .filter(update -> update.producer().run() > 0)
-                    .findFirst())
+        .flatMap(Replicas::lastOfRun);
+  }
+
+  static Optional<Announcement> lastOfRun(Dataset dataset) {
+    return dataset.updates().reversed().stream()
+        .filter(update -> update.producer().run() > 0)
+        .findFirst()
         .map(DatasetUpdate::content);
   }
 
@@ -64,6 +73,16 @@ public final class Replicas {
     return state.recordingRules().knowsReplicas()
         ? ReplicaFacts.changes(update.content())
         : Optional.empty();
+  }
+
+  /** The update's {@link #changes} or, for the copy of a window, the times that rows have left. */
+  public static Optional<ChangedTimes> changedOrLeft(DatasetFacts state, DatasetUpdate update) {
+    return changes(state, update)
+        .or(
+            () ->
+                ReplicaFacts.field(update.content(), ReplicaFacts.MOVED)
+                    .filter(_ -> state.recordingRules().knowsReplicas())
+                    .map(ChangedTimes::parse));
   }
 
   /** What has changed after this update. Empty if the dataset's copies do not say. */

@@ -1,7 +1,9 @@
 package dev.signalbox.core.dataset;
 
 import dev.signalbox.core.job.DatasetKind;
+import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.machine.Step;
+import dev.signalbox.core.registry.DatasetEdge;
 import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.report.ChangedTimes;
 import dev.signalbox.core.run.Origin;
@@ -305,7 +307,11 @@ public final class Versions {
                 replaces ? old.log().withoutOutdated() : old.log(),
                 window == null ? old.whole() : null)
             .with(new Part(window, 0, run.id().value(), outdated), 0, state.recordingRules());
-    if (window != null && job != null && followsItself(job) && next.coverage().hasLater(window)) {
+    // The next window's task waits only for the write, so it may have ended before this run.
+    if (window != null
+        && job != null
+        && (isAfterItself(job) || (!succeeded && awaitsOwnWrite(state, job)))
+        && next.coverage().hasLater(window)) {
       PartLog log = next.log();
       Optional<DataWindow> following =
           log.all().map(PartLog::windowOf).filter(window::endsBefore).findFirst();
@@ -329,14 +335,28 @@ public final class Versions {
             .anyMatch(task -> Reuse.resultOf(run, task).isPresent());
   }
 
-  public static boolean followsItself(RegisteredJob job) {
+  /** Whether each window of the job builds on the previous one. */
+  public static boolean followsItself(DatasetFacts state, RegisteredJob job) {
+    return isAfterItself(job) || awaitsOwnWrite(state, job);
+  }
+
+  public static boolean isAfterItself(RegisteredJob job) {
     return job.schedule().after().jobs().contains(job.name());
+  }
+
+  /** Whether a task waits for the previous window of a dataset that the job itself produces. */
+  static boolean awaitsOwnWrite(DatasetFacts state, RegisteredJob job) {
+    return state.recordingRules().followsOwnWrites()
+        && state.jobs().datasets().ofJob(job.name()).stream()
+            .filter(edge -> edge.kind() == DatasetEdge.Kind.WAIT_FOR)
+            .anyMatch(edge -> state.lineage().producersOf(edge.dataset()).contains(job.name()))
+        && job.spec().allTasks().stream().anyMatch(task -> task.get(TaskOption.AWAITS_PREVIOUS));
   }
 
   /** Whether the job's runs can become outdated. */
   public static boolean isTracked(DatasetFacts state, RegisteredJob job) {
     return state.recordingRules().recordsVersions()
-        && (followsItself(job) || !state.lineage().inputsOf(job.name()).isEmpty());
+        && (!state.lineage().inputsOf(job.name()).isEmpty() || followsItself(state, job));
   }
 
   /** After an upgrade, derives the jobs' earlier runs from the updates that datasets still list. */

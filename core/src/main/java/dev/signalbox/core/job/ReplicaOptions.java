@@ -12,7 +12,7 @@ import java.util.TreeMap;
  *
  * @param filters SQL conditions by table pattern
  * @param conversions SQL expressions by column
- * @param dateColumns a table's date column is the first one that it has
+ * @param dateColumns a table uses each one that it has
  * @param verifyMs the period of verification; 0 for none
  * @param rowSecurity whether the rows that the user sees are all that are wanted
  */

@@ -32,6 +32,15 @@ public final class ReplicaFacts {
   /** The rows that this run's verification has corrected. */
   public static final String MISSED = "missed";
 
+  /** The {@link ChangedTimes} of other windows, from which rows have moved to the copy's own. */
+  public static final String MOVED = "moved";
+
+  /** Marks the update of a copy that has read only the rows from its cursor's position on. */
+  public static final String BY_CURSOR = "by_cursor";
+
+  /** The output that says whether the whole table was read. */
+  public static final String FULL = "full";
+
   /** Marks the update of an earlier window that has had no copy of its own. */
   public static final String MADE_UP = "made_up";
 
@@ -62,8 +71,11 @@ public final class ReplicaFacts {
   static Map<String, String> fields(Replication task, Values outputs) {
     Map<String, String> fields = new TreeMap<>();
     fields.put(SOURCE, Bounds.cut(task.tables().getFirst(), NAME_CHARS_MAX));
-    for (String name : List.of(CHANGED, SEQUENCE, VERIFIED, MISSED)) {
+    for (String name : List.of(CHANGED, SEQUENCE, VERIFIED, MISSED, MOVED)) {
       outputs.text(name).ifPresent(text -> fields.put(name, text));
+    }
+    if (!task.cursors().isEmpty() && outputs.text(FULL).filter("false"::equals).isPresent()) {
+      fields.put(BY_CURSOR, "true");
     }
     if (Announcement.bytes(fields) > Announcement.FIELDS_BYTES_MAX) {
       fields.keySet().retainAll(List.of(SOURCE));

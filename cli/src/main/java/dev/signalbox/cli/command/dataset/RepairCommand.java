@@ -176,6 +176,8 @@ public final class RepairCommand extends ClientCommand {
                       .append(Cells.printable(note))
                       .append('\n'));
     }
+    plan.getUnseenList()
+        .forEach(text -> notes.append("note: ").append(Cells.printable(text)).append('\n'));
     boolean any = plan.getStepsList().stream().anyMatch(step -> step.getRunCount() > 0);
     return (any ? table.text(context.terminal()) : "") + notes;
   }

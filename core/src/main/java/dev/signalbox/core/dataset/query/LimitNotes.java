@@ -7,7 +7,6 @@ import dev.signalbox.core.dataset.Replicas;
 import dev.signalbox.core.failure.Failure;
 import dev.signalbox.core.job.DatasetKind;
 import dev.signalbox.core.job.FullName;
-import dev.signalbox.core.report.ReplicaFacts;
 import dev.signalbox.core.schedule.DataWindow;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,7 +38,7 @@ public record LimitNotes(DatasetFacts state, long fromMs) {
     return Replicas.readFor(state, dataset).stream()
         .filter(_ -> state.lineage().kindOf(dataset) != DatasetKind.SNAPSHOT)
         .filter(visible)
-        .filter(input -> Replicas.lastCopy(state, input).flatMap(ReplicaFacts::changes).isEmpty())
+        .filter(input -> Replicas.isUndated(state, input))
         .map(
             "Later changes of the replica %s are not tracked, so earlier windows may be out of date; set \"date-column\" in its \"replicate\" or, for a table without dates, backfill them"
                 ::formatted)

@@ -235,11 +235,6 @@ public final class PartStates extends JobWindows {
         .anyMatch(input -> read.stream().anyMatch(own -> isChanging(job, input, key, own)));
   }
 
-  private boolean followsOutdated(RegisteredJob job, String key, DataWindow window) {
-    return Versions.followsItself(job)
-        && marked(job, key, null).anyMatch(part -> Versions.affects(part.window(), window));
-  }
-
   private boolean isChanging(
       RegisteredJob job, String input, String key, @Nullable DataWindow read) {
     Stream<Hold> open =

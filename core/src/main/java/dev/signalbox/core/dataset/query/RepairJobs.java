@@ -2,6 +2,8 @@ package dev.signalbox.core.dataset.query;
 
 import dev.signalbox.core.dataset.DatasetFacts;
 import dev.signalbox.core.dataset.Lineage;
+import dev.signalbox.core.registry.DatasetEdge;
+import dev.signalbox.core.registry.RegisteredJob;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
@@ -52,6 +54,18 @@ final class RepairJobs {
   /** Whether the job has no keys, but is downstream of a job with keys that is to be repaired. */
   boolean joinsKeys(String job) {
     return keyedBelow.contains(job) && !hasKeys(job);
+  }
+
+  /** Whether the job has not asked to run again after a correction of its inputs. */
+  boolean mayBeUnsafe(RegisteredJob job) {
+    return !job.schedule().datasets().after().isEmpty()
+        || (!lineage.inputsOf(job.name()).isEmpty()
+            && lineage
+                .ofJob(job.name())
+                .noneMatch(
+                    edge ->
+                        edge.kind().waits()
+                            || (edge.kind() == DatasetEdge.Kind.READS && edge.declared())));
   }
 
   private boolean hasKeys(String job) {

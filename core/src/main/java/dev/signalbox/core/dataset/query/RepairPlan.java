@@ -220,9 +220,9 @@ public final class RepairPlan {
                     .forEach(text -> note(job, "uses dataset " + name + ", which " + text)));
   }
 
-  /** No correction starts a job with {@code after} again, so it may not be safe to repeat. */
+  /** A job with {@code after}, or with inputs only in its SQL, may not be safe to repeat. */
   private void noteRepetitions(RegisteredJob job, List<Item> items) {
-    if (job.schedule().datasets().after().isEmpty()) {
+    if (!jobs.mayBeUnsafe(job)) {
       return;
     }
     for (Item item : items) {
@@ -469,7 +469,7 @@ public final class RepairPlan {
         state.checkpoint();
         DataWindow window = item.window();
         Parts own = index.runs(job.name(), item.key());
-        if (window != null && Versions.followsItself(job)) {
+        if (window != null && Versions.followsItself(state, job)) {
           // The key's earliest run is followed by all later ones.
           (followed.add(item.key()) ? own.log().all() : Stream.<Part>empty())
               .map(PartLog::windowOf)

@@ -134,9 +134,13 @@ public final class Deliveries {
         inbox.runs().live().stream()
             .flatMap(run -> Stream.ofNullable(run.window()))
             .filter(window -> Replicas.concerns(state, job.name(), changes, window));
+    // A job that works by windows cannot run without one, as it would after a copy on demand.
+    boolean needsWindow = update.window() == null && runs.coverage().last().isPresent();
     List<Pending> first =
         entries.stream()
-            .filter(entry -> entry.window() == null || !runs.coverage().covers(entry.window()))
+            .filter(
+                entry ->
+                    entry.window() == null ? !needsWindow : !runs.coverage().covers(entry.window()))
             .toList();
     Stream<DataWindow> again =
         Stream.concat(Replicas.affected(state, runs, changes), live).filter(_ -> !changes.all());

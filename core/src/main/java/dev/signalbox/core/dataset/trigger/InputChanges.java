@@ -27,7 +27,7 @@ public final class InputChanges {
             .get(job == null || before.get(name).isPresent() ? name : job.metadata().renamedFrom())
             .orElse(null);
     List<FormerInputs.Input> lost = new ArrayList<>();
-    List<String> earlier = old == null ? List.of() : datasets.lineage(before).inputsOf(old.name());
+    List<String> earlier = old == null ? List.of() : state.lineage(before).inputsOf(old.name());
     boolean tracked =
         state.recordingRules().tracksFormerInputs()
             && (datasets.parts().runs(name).findAny().isPresent()

@@ -72,7 +72,7 @@ public final class KeyBatches {
       case OUTDATE -> {
         if (!update.updates().isEmpty()) {
           ChangedTimes changes =
-              Replicas.changes(step.state(), update.updates().getFirst()).orElseThrow();
+              Replicas.changedOrLeft(step.state(), update.updates().getFirst()).orElseThrow();
           keys.forEach(key -> Replicas.outdate(step, job, key, changes));
         } else if (change.detail() == 0) {
           Versions.outdate(step, job, update.dataset(), keys, update.window());
@@ -109,10 +109,12 @@ public final class KeyBatches {
   /** Marks the runs that have read what the update has changed. */
   static void outdate(Step<? extends TriggerView> step, DatasetUpdate update) {
     TriggerView state = step.state();
-    ChangedTimes changes = Replicas.changes(state, update).orElse(null);
-    if (changes == null) {
+    if (Replicas.changes(state, update).isEmpty()) {
       outdate(step, update.dataset(), update.key(), update.content().window());
-    } else if (!changes.equals(ChangedTimes.NONE)) {
+    }
+    if (!Replicas.changedOrLeft(state, update)
+        .orElse(ChangedTimes.NONE)
+        .equals(ChangedTimes.NONE)) {
       for (String job : Replicas.readersOf(state.lineage(), update.dataset())) {
         List<String> keys =
             Versions.runsFor(state, job, update.key()).stream().map(Parts::key).toList();

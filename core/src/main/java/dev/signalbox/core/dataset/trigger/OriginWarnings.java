@@ -60,7 +60,7 @@ final class OriginWarnings {
       differences.add(
           "this backfill changes the task state of scheduled runs, because the job appends; in release 0.5, it worked on a copy");
     }
-    if (Versions.followsItself(job)
+    if (Versions.isAfterItself(job)
         && state
             .backfills()
             .get(run.origin().backfill())

@@ -53,7 +53,7 @@ public final class ReplicateKeys {
           .key(
               "cursor",
               NAMES,
-              "A column that grows whenever a row is added or changed, such as `updated_at`. Of a list, each table uses the first that it has. A table without one is copied in full.")
+              "A column that grows whenever a row is added or changed, such as `updated_at`. Of a list, each table uses all that it has. A table without one is copied in full.")
           .from(Replication::cursors);
   private static final Key<Replication, String> OVERLAP =
       TABLE

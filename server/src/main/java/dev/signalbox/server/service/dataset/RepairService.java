@@ -13,6 +13,7 @@ import dev.signalbox.core.dataset.DatasetRequest;
 import dev.signalbox.core.dataset.Hold;
 import dev.signalbox.core.dataset.Lineage;
 import dev.signalbox.core.dataset.query.RepairPlan;
+import dev.signalbox.core.dataset.query.UnseenChanges;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.FullName;
@@ -94,6 +95,7 @@ public record RepairService(RunFinder runs, Proposals proposals, QueryPool queri
             caller,
             client,
             messages -> new RepairPlan(messages.facts(), scope, ScheduleTimes::past));
+    List<String> unseen = queries.run(caller, client, messages -> unseen(messages, scope));
     String id =
         request.getRequestId().isEmpty() ? UUID.randomUUID().toString() : request.getRequestId();
     String author = Roles.author(caller, "");
@@ -116,10 +118,16 @@ public record RepairService(RunFinder runs, Proposals proposals, QueryPool queri
     if (!request.getDryRun()) {
       begin(orders);
     }
-    return response(caller, plan, author, id);
+    return response(caller, plan, author, id).addAllUnseen(unseen).build();
   }
 
-  private RepairResponse response(Caller caller, RepairPlan plan, String author, String id) {
+  private static List<String> unseen(DatasetMessages messages, RepairPlan.Scope scope) {
+    return new UnseenChanges(messages.facts(), scope)
+        .sentences(name -> Roles.sees(messages.caller(), name));
+  }
+
+  private RepairResponse.Builder response(
+      Caller caller, RepairPlan plan, String author, String id) {
     ReplicatedState replica = runs.replica();
     RepairResponse.Builder response = RepairResponse.newBuilder();
     // A repeated request finds nothing left to start, but returns the first one's backfills.
@@ -145,7 +153,7 @@ public record RepairService(RunFinder runs, Proposals proposals, QueryPool queri
                                 .ofRequest(requestId(author, id, job))
                                 .map(Backfill::id)
                                 .orElse(""))));
-    return response.build();
+    return response;
   }
 
   private void begin(List<BackfillOrder> orders) {
