@@ -1,5 +1,6 @@
 """Finding failures, retrying runs, backfilling jobs and repairing datasets."""
 
+import logging
 import uuid
 from collections.abc import Mapping, Sequence
 from datetime import date
@@ -151,6 +152,8 @@ def repair(link: Link, name: str, options: RepairOptions) -> Steps[list[RepairSt
     request["to"] = _time(request.pop("end", None))
     yield from _operations.require_level(link, 6, "repair()")
     response = yield from link.call("DatasetService/Repair", request)
+    for text in response.unseen:
+        logging.getLogger("signalbox").warning("%s", text)
     return list(map(_convert.repair_step, response.steps))
 
 

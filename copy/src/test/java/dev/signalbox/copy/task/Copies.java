@@ -17,6 +17,7 @@ import dev.signalbox.core.job.JobRules;
 import dev.signalbox.core.job.Replication;
 import dev.signalbox.core.job.RetryPolicy;
 import dev.signalbox.core.run.KnownFiles;
+import dev.signalbox.core.warning.Strictness;
 import dev.signalbox.rows.output.Frame.Column;
 import dev.signalbox.rows.output.JsonText;
 import dev.signalbox.rows.output.Value;
@@ -66,6 +67,7 @@ final class Copies implements AutoCloseable {
   CopySettings settings = CopySettings.NONE;
   Map<String, String> params = Map.of();
   ReplicaOrder replica = ReplicaOrder.NONE;
+  Strictness strictness = Strictness.NONE;
 
   KnownFiles known = KnownFiles.in(Map.of(), Map.of(), "");
 
@@ -129,6 +131,7 @@ final class Copies implements AutoCloseable {
       String from, String query, CopySpec spec, String id, Map<String, String> outputs)
       throws Exception {
     logged.reset();
+    log.begin(strictness);
     try (Copy copy =
         Copy.load(
             new Copy.Context(

@@ -85,7 +85,7 @@ public final class ReplicateKeys {
           .key(
               "date-column",
               NAMES,
-              "The date or timestamp by which models read a table, as `COLUMN` or `TABLE.COLUMN`. A changed row then [outdates its window](../guides/replication.md#models). Of a list, each table uses the first that it has.")
+              "The date or timestamp by which models read a table, as `COLUMN` or `TABLE.COLUMN`. A changed row then [outdates its window](../guides/replication.md#models). Of a list, each table uses all that it has.")
           .from(all -> all.options().dateColumns());
   private static final Key<Replication, List<String>> EXCLUDE_COLUMNS =
       TABLE
