@@ -107,9 +107,9 @@ class LoopItemsTest {
   @ParameterizedTest
   @CsvSource({"each.First Name, each[\"First Name\"]", "each.a.@iot.id, each.a[\"@iot.id\"]"})
   void aFieldThatNeedsQuotesGetsThatAdvice(String written, String advised) {
-    String job = "{version: 2, tasks: {t: {for-each: [a], command: [x, '${%s}']}}}";
+    String job = "{version: 2, tasks: {t: {for-each: [a], command: [x, '${%s}']}}}".formatted(written);
 
-    assertThat(LocalJobs.errors(job.formatted(written))).contains("write ${" + advised + "}");
+    assertThat(LocalJobs.errors(job)).contains("write ${" + advised + "}");
   }
 
   @Test

@@ -47,13 +47,16 @@ public final class TextRows {
     if (header.names().size() > 1) {
       return own == null ? header.names().toArray(String[]::new) : own.texts();
     }
+    if (own == null) {
+      return new String[0];
+    }
     // A single column of texts can have its own name as a value.
     List<Line> rows =
         sample.stream()
-            .filter(line -> own != null && line.number() > own.number())
+            .filter(line -> line.number() > own.number())
             .filter(line -> !hasFields(line, own.texts()))
             .toList();
-    return (own != null && Header.isConfirmed(own, rows)) ? own.texts() : new String[0];
+    return Header.isConfirmed(own, rows) ? own.texts() : new String[0];
   }
 
   /** Each joined file can start with a byte order mark, after which quotes stay in the field. */
