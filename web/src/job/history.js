@@ -115,7 +115,7 @@ export function History({ job: { name = '' } }) {
     const link = (label, id) =>
       html`<a class="button" href=${hrefWith({ before: id })} onClick=${pages.reset}>${label}</a>`;
     if (!runs.length) {
-      const never = html`<${Empty} title="This job has not run yet" command="signalbox run ${name}">
+      const never = html`<${Empty} title="This job has no recent runs" command="signalbox run ${name}">
         Use the Start button, or run:
       <//>`;
       const none = html`<${Empty} title="There are no older runs">${link('Latest')}<//>`;

@@ -59,6 +59,10 @@ public record Work(
     boolean partial,
     Purpose purpose,
     Effects effects) {
+  /** The causes of the runs whose data can be newer than an earlier run's. */
+  public static final List<Cause> OF_NEW_DATA =
+      List.of(Cause.MANUAL, Cause.SCHEDULE, Cause.DATASET, Cause.RETRY);
+
   /** Errs toward a match, which only keeps a failure unresolved. */
   private static final Pattern TIME =
       Pattern.compile("(?i)window[_.]|tick(?![a-z])|run[_.](date|time|logical)");
@@ -155,6 +159,14 @@ public record Work(
         .flatMap(each -> each)
         .min(Comparator.naturalOrder())
         .orElseThrow();
+  }
+
+  /** Whether this run has succeeded for the other's key, with a later file or time. */
+  public boolean hasNewerDataThan(Work other) {
+    return state == RunState.SUCCEEDED
+        && first().value() > other.first().value()
+        && purpose.key() == other.purpose.key()
+        && purpose.tickMs() >= other.purpose.tickMs();
   }
 
   public static Work of(Run run) {

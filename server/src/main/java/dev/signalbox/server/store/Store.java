@@ -2,10 +2,10 @@ package dev.signalbox.server.store;
 
 import dev.signalbox.api.members.v1.MemberArchiveGrpc;
 import dev.signalbox.core.dataset.Holds;
+import dev.signalbox.core.failure.Failures;
 import dev.signalbox.core.job.Blob;
 import dev.signalbox.core.machine.Command;
-import dev.signalbox.core.registry.JobRetention;
-import dev.signalbox.core.registry.RegisteredJob;
+import dev.signalbox.core.registry.JobRegistry;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.files.BlobPort;
@@ -26,14 +26,15 @@ import dev.signalbox.server.store.blob.ClusterBlobs;
 import dev.signalbox.server.store.blob.MemberBlobCalls;
 import dev.signalbox.server.store.history.ClusterHistory;
 import dev.signalbox.server.store.history.HistoryArchive;
+import dev.signalbox.server.store.history.KeptRuns;
 import dev.signalbox.server.store.output.ClusterOutput;
 import dev.signalbox.server.store.output.KnownAttempts;
 import dev.signalbox.server.store.output.OutputStore;
 import java.io.IOException;
-import java.util.Map;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
+import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -181,13 +182,18 @@ public final class Store {
     if (!replica.barrier().await() && !diskFull) {
       return false;
     }
-    Map<String, JobRetention> jobs =
-        replica.jobs().all().stream()
-            .filter(job -> !job.metadata().retention().isNone())
-            .collect(Collectors.toMap(RegisteredJob::name, job -> job.metadata().retention()));
+    // One read, because a rename changes both.
+    Supplier<List<KeptRuns>> kept =
+        replica.read(
+            state -> {
+              JobRegistry registry = state.jobs();
+              Failures failures = state.failures();
+              return () -> KeptRuns.of(registry, failures);
+            });
     long nowMs = beforeMs + context.config().retention().toMillis();
     boolean more =
-        archive.expire(beforeMs, jobs, nowMs, runs -> outputs.delete(runs, replica.oldestLive()));
+        archive.expire(
+            beforeMs, kept.get(), nowMs, runs -> outputs.delete(runs, replica.oldestLive()));
     if (!more) {
       blobUpkeep.expire(beforeMs, archive.retainedBlobs());
       archiver.expired(beforeMs);

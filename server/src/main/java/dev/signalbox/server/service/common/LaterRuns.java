@@ -11,7 +11,6 @@ import dev.signalbox.core.retry.Work;
 import dev.signalbox.core.run.Cause;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
-import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.state.State;
 import dev.signalbox.server.raft.replica.RunHistory;
 import dev.signalbox.server.raft.search.NameFilter;
@@ -28,7 +27,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 
 /**
  * Finds a job's runs after a given run, to plan a retry or to tell whether a later run has made up
@@ -88,14 +86,11 @@ public final class LaterRuns {
   /** The last successful run for the same key whose file or time came later. */
   public Optional<RunId> newerSuccess(Run run) {
     Work own = Work.of(run);
-    return Stream.of(Cause.MANUAL, Cause.SCHEDULE, Cause.DATASET, Cause.RETRY)
+    return Work.OF_NEW_DATA.stream()
         .flatMap(cause -> list(run.spec().name(), cause).tailSet(own.first(), false).stream())
         .sorted(Comparator.reverseOrder())
         .flatMap(id -> find(id).stream())
-        .filter(other -> other.state() == RunState.SUCCEEDED)
-        .filter(other -> other.first().value() > own.first().value())
-        .filter(other -> other.purpose().key() == own.purpose().key())
-        .filter(other -> other.purpose().tickMs() >= own.purpose().tickMs())
+        .filter(other -> other.hasNewerDataThan(own))
         .map(Work::id)
         .findFirst();
   }

@@ -49,7 +49,7 @@ record UnrunUpstream(ReplicatedState replica, RunHistory history) {
         .min(Comparator.comparingLong(Tick::timeMs))
         .map(
             first ->
-                "%s has no run for %d of the times that come before these, first for %s, and this backfill does not wait for those; if their data is missing, backfill %1$s with --downstream"
+                "%s has no run for %d of the times that come before these, first for %s, and this backfill does not wait for those; those runs may have expired, but if their data is missing, backfill %1$s with --downstream"
                     .formatted(upstream.name(), unrun.size(), first.text()));
   }
 }

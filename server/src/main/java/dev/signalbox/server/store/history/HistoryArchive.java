@@ -2,7 +2,6 @@ package dev.signalbox.server.store.history;
 
 import dev.signalbox.core.job.Assets;
 import dev.signalbox.core.job.Blob;
-import dev.signalbox.core.registry.JobRetention;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunCodec;
 import dev.signalbox.core.run.RunId;
@@ -18,7 +17,6 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -34,8 +32,8 @@ public final class HistoryArchive implements Archive, AutoCloseable {
 
   /**
    * How long past the cluster's retention a server keeps trying to copy missing runs from other
-   * servers, if any job sets its own retention. Such a job's runs may be kept indefinitely, so
-   * their age gives no limit.
+   * servers, if any job keeps runs longer. Such a job's runs may be kept indefinitely, so their age
+   * gives no limit.
    */
   private static final Duration RETAINED_GAP = Duration.ofDays(30);
 
@@ -202,19 +200,16 @@ public final class HistoryArchive implements Archive, AutoCloseable {
   /** Deletes and reports runs that ended before the time. Returns true if more remain. */
   public boolean expire(long endedBeforeMs, History.ExpiryListener dropping)
       throws IOException, InterruptedException {
-    return expire(endedBeforeMs, Map.of(), endedBeforeMs, dropping);
+    return expire(endedBeforeMs, List.of(), endedBeforeMs, dropping);
   }
 
-  /** Deletes expired runs, except those that a job's own retention policy protects. */
+  /** Deletes expired runs, except those that their jobs keep. */
   public boolean expire(
-      long endedBeforeMs,
-      Map<String, JobRetention> jobs,
-      long nowMs,
-      History.ExpiryListener dropping)
+      long endedBeforeMs, List<KeptRuns> jobs, long nowMs, History.ExpiryListener dropping)
       throws IOException, InterruptedException {
     dropGap(endedBeforeMs - (jobs.isEmpty() ? 0 : RETAINED_GAP.toMillis()));
     synchronized (expiring) {
-      selected = selected.next(this, jobs, nowMs);
+      selected = selected.next(this, jobs, endedBeforeMs, nowMs);
       updateRetained(endedBeforeMs, dropping);
       boolean more =
           history.expire(

@@ -3,11 +3,17 @@ package dev.signalbox.server.store.history;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.signalbox.core.failure.Failure;
+import dev.signalbox.core.failure.Failures;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Assets;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.registry.JobDefinition;
+import dev.signalbox.core.registry.JobRegistry;
 import dev.signalbox.core.registry.JobRetention;
+import dev.signalbox.core.registry.Schedule;
+import dev.signalbox.core.retry.Work;
 import dev.signalbox.core.run.Origin;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
@@ -59,12 +65,15 @@ class RetainedRunsTest {
   }
 
   private void expire(HistoryArchive archive, long nowMs, int runs, long ageMs) throws Exception {
-    Map<String, JobRetention> jobs =
-        runs == 0 ? Map.of() : Map.of("monthly", new JobRetention(runs, ageMs));
+    List<KeptRuns> jobs = runs == 0 ? List.of() : monthly(runs, ageMs);
     boolean more = true;
     while (more) {
       more = archive.expire(nowMs, jobs, nowMs, ids -> Arrays.stream(ids).forEach(dropped::add));
     }
+  }
+
+  private static List<KeptRuns> monthly(int runs, long ageMs) {
+    return List.of(new KeptRuns(List.of("monthly"), new JobRetention(runs, ageMs), List.of()));
   }
 
   private void assertHas(HistoryArchive archive, Long... ids) {
@@ -107,6 +116,26 @@ class RetainedRunsTest {
   }
 
   @Test
+  void onlyTheNewestFailuresOfRegisteredJobsAreKept() {
+    var monthly = new JobDefinition(run(5).spec(), 0, Schedule.NONE, "", "");
+    JobRegistry jobs =
+        JobRegistry.NONE.with(List.of(JobRegistry.NONE.changed(monthly, "", 0)), List.of());
+    Failures failures = Failures.NONE;
+    for (long id = 1; id <= 5L * (KeptRuns.FAILURES_MAX + 1); id++) {
+      Run run = run(id);
+      failures =
+          failures.with(
+              new Failure(run.spec().name(), Work.of(run), id, id, "", Failure.Status.OPEN));
+    }
+
+    assertThat(KeptRuns.of(jobs, Failures.NONE)).isEmpty();
+    assertThat(KeptRuns.of(jobs, failures))
+        .singleElement()
+        .satisfies(
+            kept -> assertThat(kept.failures()).hasSize(KeptRuns.FAILURES_MAX).startsWith(10L));
+  }
+
+  @Test
   void anInterruptedExpiryCountsNoRunTwice() throws Exception {
     try (HistoryArchive archive = open(100)) {
       append(archive, 5, 6);
@@ -114,7 +143,7 @@ class RetainedRunsTest {
               () ->
                   archive.expire(
                       9,
-                      Map.of("monthly", new JobRetention(1, 0)),
+                      monthly(1, 0),
                       9,
                       _ -> {
                         throw new IOException("crash");

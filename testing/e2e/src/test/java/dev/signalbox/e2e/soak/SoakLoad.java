@@ -129,6 +129,7 @@ final class SoakLoad {
         new Client(1_200, n -> submit("order", n)),
         new Client(8_000, n -> submit("review", n)),
         new Client(10_000, n -> submit("flaky", n)),
+        new Client(60_000, _ -> dismissFailures()),
         new Client(1_500, this::addFile),
         // The windows and keys recur, because a dataset keeps a record of each.
         new Client(1_500, n -> update("clicks", "window-" + n, n % 72, "")),
@@ -180,6 +181,13 @@ final class SoakLoad {
     for (long run : runNumbers("/v1/runs:approvals")) {
       // A stale list can name a run that has ended, or even expired.
       cluster.call("POST", "/v1/runs/r" + run + ":approve", "{\"task\": \"ask\"}", 400, 404, 409);
+    }
+  }
+
+  /** Retention keeps a failed run until then. */
+  private void dismissFailures() throws InterruptedException {
+    for (long run : runNumbers("/v1/runs?name=flaky&unresolved=true")) {
+      cluster.call("POST", "/v1/runs/r" + run + ":dismiss", "{}", 404);
     }
   }
 
