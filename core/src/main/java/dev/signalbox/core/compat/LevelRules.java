@@ -81,6 +81,7 @@ public record LevelRules(
           new OldSchedules.Level3(),
           new OldSchedules.Level4(),
           new OldSchedules.Level5(),
+          new OldSchedules.Level6(),
           new ScheduleRules());
   private static final List<ReadinessRules> READINESS =
       List.of(

@@ -14,7 +14,14 @@ import java.util.Optional;
 final class OldSchedules {
   private OldSchedules() {}
 
-  static class Level5 extends ScheduleRules {
+  static class Level6 extends ScheduleRules {
+    @Override
+    public boolean reportsRepeatedTimes() {
+      return false;
+    }
+  }
+
+  static class Level5 extends Level6 {
     @Override
     public boolean defers(RegisteredJob job) {
       return false;

@@ -72,6 +72,7 @@ public final class DatasetCodec {
       case Parts parts -> parts.write(out);
       case ScheduleChange change -> change.write(out);
       case FormerInputs former -> former.write(out);
+      case FormerSchedule former -> former.write(out);
       case Forgotten forgotten -> forgotten.write(out);
       case DeletedDataset deleted -> deleted.write(out);
       case UnregisteredJob job -> job.write(out);
@@ -95,6 +96,7 @@ public final class DatasetCodec {
         case ScheduleChange.KIND -> ScheduleChange.read(in);
         case OffTimes.KIND -> OffTimes.read(in);
         case FormerInputs.KIND -> FormerInputs.read(in);
+        case FormerSchedule.KIND -> FormerSchedule.read(in);
         case Forgotten.KIND -> Forgotten.read(in);
         case DeletedDataset.KIND -> DeletedDataset.read(in);
         case UnregisteredJob.KIND -> UnregisteredJob.read(in);

@@ -13,6 +13,7 @@ public sealed interface DatasetRecord
         ScheduleChange,
         Forgotten,
         FormerInputs,
+        FormerSchedule,
         DeletedDataset,
         UnregisteredJob,
         DeferredKeys {

@@ -31,6 +31,7 @@ public class DatasetRecords {
   volatile ByName<Profile> profiles = ByName.empty();
   volatile ByName<Forgotten> forgotten = ByName.empty();
   volatile ByName<FormerInputs> formerInputs = ByName.empty();
+  volatile ByName<FormerSchedule> formerSchedules = ByName.empty();
   volatile ByName<DeletedDataset> deleted = ByName.empty();
   volatile ByName<UnregisteredJob> unregistered = ByName.empty();
   volatile List<DeferredKeys> deferred = List.of();
@@ -57,6 +58,7 @@ public class DatasetRecords {
     copy.profiles = profiles;
     copy.forgotten = forgotten;
     copy.formerInputs = formerInputs;
+    copy.formerSchedules = formerSchedules;
     copy.deleted = deleted;
     copy.unregistered = unregistered;
     copy.deferred = deferred;
@@ -118,6 +120,10 @@ public class DatasetRecords {
 
   public Optional<FormerInputs> formerInputs(String job) {
     return Optional.ofNullable(formerInputs.get(job));
+  }
+
+  public Optional<FormerSchedule> formerSchedule(String job) {
+    return Optional.ofNullable(formerSchedules.get(job));
   }
 
   public Optional<DeletedDataset> deleted(String name) {
@@ -300,6 +306,7 @@ public class DatasetRecords {
     all.addAll(deleted.after(""));
     all.addAll(unregistered.after(""));
     all.addAll(formerInputs.after(""));
+    all.addAll(formerSchedules.after(""));
     all.addAll(deferred);
     return all;
   }

@@ -50,6 +50,7 @@ public final class DatasetSizes {
           ScheduleChange _,
           Forgotten _,
           FormerInputs _,
+          FormerSchedule _,
           DeletedDataset _,
           UnregisteredJob _,
           DeferredKeys _ ->
@@ -73,7 +74,7 @@ public final class DatasetSizes {
           case Hold hold -> WINDOW_BYTES + of(hold.repaired());
           case Parts parts -> SERIES_BYTES * parts.coverage().series().size() + parts.log().bytes();
           case ScheduleChange _ -> WINDOW_BYTES;
-          case Forgotten _, DeletedDataset _ -> 0;
+          case Forgotten _, DeletedDataset _, FormerSchedule _ -> 0;
           case FormerInputs former -> UPDATE_BYTES * former.inputs().size();
           case UnregisteredJob job -> HeapSize.of(job.datasets());
           case DeferredKeys change -> HeapSize.of(change.keys());

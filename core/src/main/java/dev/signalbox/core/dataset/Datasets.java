@@ -182,6 +182,8 @@ public final class Datasets extends DatasetRecords {
       case Forgotten lost -> forgotten = replace(forgotten, lost.id(), lost, removed);
       case FormerInputs former ->
           formerInputs = replace(formerInputs, former.name(), former, removed);
+      case FormerSchedule former ->
+          formerSchedules = replace(formerSchedules, former.name(), former, removed);
       case DeletedDataset gone -> change(gone, removed);
       case UnregisteredJob job -> change(job, removed);
       case DeferredKeys change -> change(change, removed);

@@ -212,6 +212,11 @@ public record Schedule(
     return cron.isEmpty() && everyMs == 0;
   }
 
+  /** Whether a newly registered job also runs the past times since the schedule's start. */
+  public boolean runsFromStart() {
+    return !isNone() && catchUp == CatchUp.ALL && startMs > 0;
+  }
+
   /** The fields that a copy can change. */
   private final class Copy {
     long startMs = Schedule.this.startMs;

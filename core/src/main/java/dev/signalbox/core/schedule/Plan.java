@@ -79,8 +79,8 @@ public record Plan(
 
   /** A new plan has past times only if the schedule has a start time and catches up on all. */
   public static Plan begin(String job, Schedule schedule, boolean paused, long nowMs) {
-    boolean fromStart = schedule.catchUp() == Schedule.CatchUp.ALL && schedule.startMs() > 0;
-    long from = fromStart ? schedule.startMs() - 1 : Math.max(nowMs, schedule.startMs() - 1);
+    long from =
+        schedule.runsFromStart() ? schedule.startMs() - 1 : Math.max(nowMs, schedule.startMs() - 1);
     return new Plan(
         job, schedule, paused, List.of(), from, 0, List.of(), Wait.NONE, List.of(), 0, 0);
   }
@@ -117,6 +117,20 @@ public record Plan(
         .flatMap(each -> each)
         .filter(timeMs -> timeMs <= clockMs)
         .reduce(0L, Math::max);
+  }
+
+  /** The latest scheduled time that has started a run, or 0. */
+  public long lastRanMs() {
+    return TickRanges.last(ran);
+  }
+
+  /** Says that future times will not run, because they did before the clock was set back. */
+  public Optional<String> ranEarly(long clockMs) {
+    return lastRanMs() <= clockMs + Schedule.LATE_MS
+        ? Optional.empty()
+        : Optional.of(
+            "the clock was set back, and its times until %2$s have already run; they do not run again, so after that time, run: signalbox backfill %1$s --from %3$s --to %2$s"
+                .formatted(job, text(lastRanMs()), text(clockMs - clockMs % 1_000)));
   }
 
   /** Whether the next scheduled run waits for other jobs. */

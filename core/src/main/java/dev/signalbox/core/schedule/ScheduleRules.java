@@ -51,6 +51,13 @@ public class ScheduleRules {
     return true;
   }
 
+  /**
+   * Whether times that come again, with a returning schedule or a corrected clock, are reported.
+   */
+  public boolean reportsRepeatedTimes() {
+    return true;
+  }
+
   /** Whether a time that waits for its inputs lets the job's later times go first. */
   public boolean defers(RegisteredJob job) {
     return job.rules() != JobRules.V0_4 && !job.keepsRelease05() && !job.dependsOnPast();

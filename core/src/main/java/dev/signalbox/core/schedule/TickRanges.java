@@ -27,6 +27,17 @@ final class TickRanges {
     return false;
   }
 
+  /** The latest time that has started a run, or 0. */
+  static long last(List<Long> ranges) {
+    long lastMs = 0;
+    for (int i = 0; i + 1 < ranges.size(); i += 2) {
+      if (ranges.get(i) <= ranges.get(i + 1)) {
+        lastMs = Math.max(lastMs, ranges.get(i + 1));
+      }
+    }
+    return lastMs;
+  }
+
   /** Records that this scheduled time has started a run. */
   static List<Long> with(List<Long> ranges, long timeMs) {
     List<Long> all = new ArrayList<>(ranges);

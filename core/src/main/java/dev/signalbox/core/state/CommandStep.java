@@ -3,6 +3,7 @@ package dev.signalbox.core.state;
 import dev.signalbox.core.access.Bindings;
 import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.dataset.DatasetsChanged;
+import dev.signalbox.core.dataset.FormerSchedule;
 import dev.signalbox.core.dataset.Hold;
 import dev.signalbox.core.dataset.JobChanges;
 import dev.signalbox.core.dataset.Profile;
@@ -89,6 +90,7 @@ final class CommandStep implements Step<State> {
     ReadinessRules rules = state.readinessRules();
     if (event instanceof RegistryEvent.JobsChanged changed) {
       changed.jobs().forEach(job -> ScheduleChange.record(this, job));
+      FormerSchedule.record(this, changed);
     }
     events.add(event);
     wakeups.before(event);
@@ -97,6 +99,7 @@ final class CommandStep implements Step<State> {
       jobsChanged(jobs, gone, before);
     } else if (event instanceof RegistryEvent.JobRenamed(String from, String to)) {
       TaskStateDecisions.renameJob(this, from, to);
+      FormerSchedule.rename(this, from, to);
     } else if (event instanceof ScheduleEvent.BackfillChanged changed) {
       state
           .backfills()
@@ -199,6 +202,7 @@ final class CommandStep implements Step<State> {
         Stream.concat(jobs.stream().map(RegisteredJob::name), gone.stream()).toList();
     names.forEach(job -> JobChanges.changed(this, job, before));
     names.forEach(job -> InputChanges.changed(this, job, before));
+    jobs.forEach(job -> FormerSchedule.resume(this, job));
     gone.forEach(this::discardWorkingCopies);
     jobs.forEach(job -> new Leftovers(this).registered(job.name()));
     gone.forEach(job -> new Leftovers(this).deleted(job, before));

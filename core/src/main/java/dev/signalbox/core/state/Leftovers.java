@@ -84,6 +84,7 @@ final class Leftovers {
         && (!named.isEmpty()
             || state.taskStates().hasJob(job)
             || datasets.formerInputs(job).isPresent()
+            || datasets.formerSchedule(job).isPresent()
             || datasets.writtenBy(job).findAny().isPresent()
             || datasets.holds().failuresOf(job).findAny().isPresent())) {
       DatasetsChanged.store(step, new UnregisteredJob(job, state.timeMs(), named));
@@ -116,6 +117,7 @@ final class Leftovers {
     // All at once, so that a job that is applied again finds all of its state or none.
     stored.forEach(each -> step.emit(new TaskStateStored(each.deleted())));
     room -= stored.size() + JobChanges.removeRuns(step, job.name());
+    datasets.formerSchedule(job.name()).ifPresent(this::remove);
     List<Hold> failures = datasets.holds().failuresOf(job.name()).toList();
     Set<String> names = new TreeSet<>(job.datasets());
     datasets.writtenBy(job.name()).forEach(names::add);

@@ -31,10 +31,13 @@ import dev.signalbox.core.openlineage.LineageDecisions;
 import dev.signalbox.core.queue.Drains;
 import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.core.queue.QueueDecisions;
+import dev.signalbox.core.registry.AlertEvent;
 import dev.signalbox.core.registry.RegistryCommand;
 import dev.signalbox.core.registry.RegistryDecisions;
+import dev.signalbox.core.registry.Schedule;
 import dev.signalbox.core.request.Requests;
 import dev.signalbox.core.schedule.BackfillDecisions;
+import dev.signalbox.core.schedule.Plan;
 import dev.signalbox.core.schedule.ScheduleCommand;
 import dev.signalbox.core.schedule.ScheduleDecisions;
 import dev.signalbox.core.setting.ChangeSettings;
@@ -109,7 +112,7 @@ final class StateMachine {
   private static Decision decideForCluster(CommandStep step, ClusterCommand command) {
     switch (command) {
       case ClusterCommand.PassTime _ -> passTime(step);
-      case ClusterCommand.SetClock(long aheadMs) -> step.emit(new ClusterEvent.ClockSet(aheadMs));
+      case ClusterCommand.SetClock(long aheadMs) -> setClock(step, aheadMs);
       case ClusterCommand.RaiseLevel(FeatureLevel level) -> {
         if (step.state().level().isBelow(level)) {
           step.emit(new ClusterEvent.LevelRaised(level));
@@ -117,6 +120,19 @@ final class StateMachine {
       }
     }
     return step.accepted();
+  }
+
+  /** Small corrections do not alert, so that they do not repeat the alert of a large one. */
+  private static void setClock(CommandStep step, long aheadMs) {
+    State state = step.state();
+    boolean setBack = state.aheadMs() - aheadMs > Schedule.LATE_MS;
+    step.emit(new ClusterEvent.ClockSet(aheadMs));
+    if (setBack && state.scheduleRules().reportsRepeatedTimes()) {
+      for (Plan plan : state.plans().all()) {
+        plan.ranEarly(state.clockMs())
+            .ifPresent(text -> FreshnessAlerts.alert(step, AlertEvent.BLOCKED, plan.job(), text));
+      }
+    }
   }
 
   private static void passTime(CommandStep step) {

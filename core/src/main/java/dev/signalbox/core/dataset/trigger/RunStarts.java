@@ -60,7 +60,16 @@ public final class RunStarts {
             : null;
     return job == null
         ? submitted
-        : OriginWarnings.atStart(state, job, prepare(state, job, submitted));
+        : OriginWarnings.atStart(state, job, withRepetition(state, prepare(state, job, submitted)));
+  }
+
+  private static Submission withRepetition(TriggerView state, Submission run) {
+    return state
+        .datasets()
+        .formerSchedule(run.spec().name())
+        .filter(old -> run.cause() == Cause.SCHEDULE && old.contains(run.tickMs().orElse(0)))
+        .map(old -> RunMetadata.warned(run, old.warning()))
+        .orElse(run);
   }
 
   private static Submission prepare(TriggerView state, RegisteredJob job, Submission submitted) {

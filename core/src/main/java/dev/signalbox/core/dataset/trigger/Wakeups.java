@@ -7,6 +7,7 @@ import dev.signalbox.core.dataset.DeferredKeys;
 import dev.signalbox.core.dataset.DeletedDataset;
 import dev.signalbox.core.dataset.Forgotten;
 import dev.signalbox.core.dataset.FormerInputs;
+import dev.signalbox.core.dataset.FormerSchedule;
 import dev.signalbox.core.dataset.Freshness;
 import dev.signalbox.core.dataset.Hold;
 import dev.signalbox.core.dataset.Inbox;
@@ -190,22 +191,7 @@ public final class Wakeups {
         DataWindow window = dataset.last().content().window();
         changed(List.of(dataset.name()), Change.of(window, false, dataset.last().key()));
       }
-      case OffTimes times -> {
-        List<DataWindow> old =
-            state.datasets().offTimes(times.name()).map(OffTimes::spans).orElse(List.of());
-        boolean completes =
-            findsGaps()
-                && !times.isIncomplete()
-                && state
-                    .datasets()
-                    .offTimes(times.name())
-                    .filter(OffTimes::isIncomplete)
-                    .isPresent();
-        boolean same = !change.removed() && old.equals(times.spans()) && !completes;
-        workChanged(
-            times.name(),
-            same ? new Change(new DataWindow.Range(0, 0), false, "") : Change.ANYTHING);
-      }
+      case OffTimes times -> before(times, change.removed());
       case ReportedUse use -> jobChanged(use.name());
       case Inbox inbox -> before(inbox);
       case DeferredKeys done when change.removed() && done.kind().writes() ->
@@ -217,10 +203,23 @@ public final class Wakeups {
           ScheduleChange _,
           Forgotten _,
           FormerInputs _,
+          FormerSchedule _,
           DeletedDataset _,
           UnregisteredJob _,
           DeferredKeys _ -> {}
     }
+  }
+
+  private void before(OffTimes times, boolean removed) {
+    List<DataWindow> old =
+        state.datasets().offTimes(times.name()).map(OffTimes::spans).orElse(List.of());
+    boolean completes =
+        findsGaps()
+            && !times.isIncomplete()
+            && state.datasets().offTimes(times.name()).filter(OffTimes::isIncomplete).isPresent();
+    boolean same = !removed && old.equals(times.spans()) && !completes;
+    workChanged(
+        times.name(), same ? new Change(new DataWindow.Range(0, 0), false, "") : Change.ANYTHING);
   }
 
   private void before(Inbox inbox) {

@@ -216,6 +216,7 @@ final class JobPlan {
     answer.addAllWarnings(new StateWarnings(now, state.taskStates(), this::afterwards).of(changes));
     answer.addAllWarnings(new DatasetWarnings(caller, state).of(changes));
     answer.addAllWarnings(RequestWarnings.of(state, wanted.values()));
+    answer.addAllWarnings(RepeatWarnings.of(state, wanted.values()));
     answer.addAllWarnings(PythonValueWarnings.of(state, wanted.values()));
     return this;
   }

@@ -21,6 +21,7 @@ import dev.signalbox.server.service.common.RunReference;
 import dev.signalbox.server.service.common.Suspensions;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
 /** Says what a run waits for. */
 record Explanations(RunFinder runs, Suspensions suspensions, ReadPool reads) {
@@ -50,6 +51,7 @@ record Explanations(RunFinder runs, Suspensions suspensions, ReadPool reads) {
               + " was skipped: it was missed, or the previous run was still active";
       answer.addReasonsBuilder().setText(text);
     }
+    ranEarly(request.getRun()).ifPresent(text -> answer.addReasonsBuilder().setText(text));
     if (suspensions.suspended().test(run.id())) {
       answer
           .addReasonsBuilder()
@@ -70,6 +72,13 @@ record Explanations(RunFinder runs, Suspensions suspensions, ReadPool reads) {
       }
     }
     return answer.build();
+  }
+
+  private Optional<String> ranEarly(String job) {
+    return RunReference.isJob(job)
+        ? runs.replica()
+            .read(state -> state.plans().get(job).flatMap(plan -> plan.ranEarly(state.clockMs())))
+        : Optional.empty();
   }
 
   private List<Reason> reasons(Caller caller, RunId id, Runnable checkpoint) {

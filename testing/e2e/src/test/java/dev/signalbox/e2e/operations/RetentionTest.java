@@ -19,9 +19,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileTime;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the deletion of old finished runs. */
 @Tag("slow")
@@ -90,6 +94,123 @@ class RetentionTest {
   }
 
   @Test
+  void aRenamedJobKeepsTheRunsOfItsFormerName() throws Exception {
+    String job = "{version: 2, retention: {runs: 2}, script: echo report%s}";
+    Path old = Files.writeString(temp.resolve("old.yaml"), job.formatted(""));
+    Path next = Files.writeString(temp.resolve("new.yaml"), job.formatted(", renamed-from: old"));
+    try (TestServer server = TestServer.embedded(temp.resolve("data"), "--retention", "1s")) {
+      ClusterClient cli = ClusterClient.of(server);
+      cli.succeeds("job", "apply", old.toString());
+      cli.succeeds("run", "old");
+      cli.succeeds("run", "old");
+      cli.succeeds("job", "apply", next.toString());
+      cli.succeeds("run", "new");
+      awaitExpiryOfANewRun(server);
+      assertThat(runIds(server)).containsExactly("r3", "r2");
+    }
+  }
+
+  private static List<String> runIds(TestServer server) {
+    return server.api().list(ListRequest.getDefaultInstance()).getRunsList().stream()
+        .map(run -> run.getId())
+        .toList();
+  }
+
+  @Test
+  void anUnresolvedFailureStaysWithWhatItsRetryNeeds() throws Exception {
+    Path job =
+        Files.writeString(
+            temp.resolve("incr.yaml"),
+            """
+            version: 2
+            tasks:
+              extract:
+                state: {last: 0}
+                env: {L: "${state.last}"}
+                script: echo $((L+1)) >rows; echo last=$(cat rows) >>$SIGNALBOX_VALUES
+                artifacts: [rows]
+              load:
+                needs: extract
+                script: test $(cat rows) != 1 -o -e DIR/fixed; cat rows >>DIR/loaded
+              report: {needs: [extract, load], script: cat rows >>DIR/reported}
+            """
+                .replace("DIR", temp.toString()));
+    try (TestServer server = TestServer.embedded(temp.resolve("data"), "--retention", "1s")) {
+      ClusterClient cli = ClusterClient.of(server);
+      cli.succeeds("job", "apply", job.toString());
+      cli.fails("run", "incr");
+      cli.succeeds("run", "incr");
+      cli.succeeds("run", "incr");
+      awaitExpiryOfANewRun(server);
+      assertThat(runIds(server)).containsExactly("r3", "r1");
+      assertThat(cli.succeeds("list", "--unresolved")).contains("r1");
+
+      Files.createFile(temp.resolve("fixed"));
+      cli.succeeds("retry", "r1", "--task", "load");
+      awaitExpiryOfANewRun(server);
+      cli.succeeds("retry", "r1", "--failed");
+
+      assertThat(temp.resolve("loaded")).hasContent("2\n3\n1");
+      assertThat(temp.resolve("reported")).hasContent("2\n3\n1");
+      Await.until("no run is left", () -> runIds(server).isEmpty());
+      Await.until("no output is left", () -> outputs(server) == 0);
+    }
+  }
+
+  @Test
+  void theLateRetryOfAFileWarnsOfALaterCorrection() throws Exception {
+    Path inbox = Files.createDirectory(temp.resolve("inbox"));
+    Files.writeString(inbox.resolve("a.csv"), "id,v\n1,old\n");
+    Files.setLastModifiedTime(inbox.resolve("a.csv"), FileTime.fromMillis(1_700_000_000_000L));
+    Files.writeString(inbox.resolve("b.csv"), "id,v\n1,new\n");
+    Path job =
+        Files.writeString(
+            temp.resolve("merge.yaml"),
+            """
+            version: 2
+            on: {files: "inbox:*.csv", every: 10s}
+            concurrency: 1
+            tasks:
+              gate: {script: test $SIGNALBOX_PARAM_file_name != a.csv -o -e %s/fixed}
+              load: {needs: gate, load: "${params.file}", into: {table: t, mode: merge, keys: id}}
+            """
+                .formatted(temp));
+    try (TestServer server = TestServer.embedded(temp.resolve("data"), "--retention", "3s")) {
+      ClusterClient cli = ClusterClient.of(server);
+      cli.succeeds(
+          "connection", "set", "inbox", "--kind", "directory", "url=" + inbox, "settle=0s");
+      cli.succeeds("job", "apply", job.toString());
+      Await.until(
+          "b.csv is loaded",
+          () -> cli.succeeds("list", "--name", "merge", "--state", "succeeded").contains("merge"));
+      awaitExpiryOfANewRun(server);
+      Files.createFile(temp.resolve("fixed"));
+
+      Launcher.Result retry = cli.run("retry", "--failed", "--unresolved", "--name", "merge");
+
+      Await.until(
+          "the retry has warned: " + retry,
+          () -> cli.succeeds("list", "--warning", "run.older-data").contains("merge"));
+    }
+  }
+
+  @Test
+  void applyingADeletedJobWarnsOfTheTimesThatItRepeats() throws Exception {
+    Path job =
+        Files.writeString(
+            temp.resolve("once.yaml"),
+            "{version: 2, command: ['true'], schedule: {cron: '@yearly', start: 2020-01-01, end: 2020-02-01, catchup: all}}");
+    try (TestServer server = TestServer.embedded(temp.resolve("data"), "--retention", "1s")) {
+      ClusterClient cli = ClusterClient.of(server);
+      assertThat(cli.succeeds("job", "apply", job.toString())).doesNotContain("again");
+      awaitExpiryOfANewRun(server);
+      cli.succeeds("job", "delete", "once");
+      assertThat(cli.run("job", "plan", job.toString()).out())
+          .contains("once has already run", "2020-01-01T00:00:00Z", "--skip-missed");
+    }
+  }
+
+  @Test
   void outputOfARunThatNeverReachedTheHistoryExpires() throws Exception {
     Path job = Files.writeString(temp.resolve("kept.yaml"), "retention: {runs: 1}\nscript: echo a");
     try (TestServer server = TestServer.embedded(temp.resolve("data"), "--retention", "1s")) {
@@ -130,7 +251,9 @@ class RetentionTest {
       ClusterClient cli = ClusterClient.of(server);
       cli.succeeds("job", "apply", load.toString(), report.toString());
       cli.fails("run", "load", "-p", "file=bad");
+      cli.succeeds("job", "delete", "load");
       Await.until("r1 has expired", () -> cli.run("status", "r1").err().contains("has expired"));
+      cli.succeeds("job", "apply", load.toString());
       cli.succeeds("run", "load", "-p", "file=next");
 
       Launcher.Result plan = cli.run("repair", "orders", "--dry-run");
@@ -141,20 +264,22 @@ class RetentionTest {
     }
   }
 
-  @Test
-  void aFailureWithoutADatasetExpiresWithItsRun() throws Exception {
+  @ParameterizedTest
+  @ValueSource(strings = {"dismiss r1", "job delete mail"})
+  void aFailureExpiresOnceItIsGivenUp(String command) throws Exception {
     Path job = Files.writeString(temp.resolve("mail.yaml"), "{version: 2, command: ['false']}");
-    try (TestServer server = TestServer.embedded(temp.resolve("data"), "--retention", "3s")) {
+    try (TestServer server = TestServer.embedded(temp.resolve("data"), "--retention", "1s")) {
       ClusterClient cli = ClusterClient.of(server);
       cli.succeeds("job", "apply", job.toString());
-      Await.until(
-          "a failure is counted",
-          () -> {
-            cli.fails("run", "mail");
-            return unresolvedFailures(server) > 0;
-          });
-      Await.until("it has expired", () -> unresolvedFailures(server) == 0);
-      assertThat(cli.succeeds("list")).isEqualTo("no runs\n");
+      cli.fails("run", "mail");
+      awaitExpiryOfANewRun(server);
+      assertThat(runIds(server)).containsExactly("r1");
+      assertThat(unresolvedFailures(server)).isEqualTo(1);
+
+      cli.succeeds(command.split(" "));
+
+      Await.until("it has expired", () -> runIds(server).isEmpty());
+      Await.until("it is not counted", () -> unresolvedFailures(server) == 0);
     }
   }
 
@@ -179,7 +304,11 @@ class RetentionTest {
           "b1 has ended",
           () -> cli.run("backfill", "status", "b1").out().contains("FAILED: 2 of 2 runs done"));
       cli.fails("run", "mail", "-p", "tick=2021-01-01T00:00:00Z");
+      // A registered job keeps its failed runs.
+      cli.succeeds("job", "delete", "load");
+      cli.succeeds("dismiss", "r3");
       Await.until("all runs have expired", () -> cli.succeeds("list").equals("no runs\n"));
+      cli.succeeds("job", "apply", load.toString());
 
       assertThat(cli.run("list", "--unresolved").err())
           .contains("such as r2; see: signalbox repair --dry-run load");
