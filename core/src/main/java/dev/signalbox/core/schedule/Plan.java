@@ -129,8 +129,14 @@ public record Plan(
     return lastRanMs() <= clockMs + Schedule.LATE_MS
         ? Optional.empty()
         : Optional.of(
-            "the clock was set back, and its times until %2$s have already run; they do not run again, so after that time, run: signalbox backfill %1$s --from %3$s --to %2$s"
-                .formatted(job, text(lastRanMs()), text(clockMs - clockMs % 1_000)));
+            "the clock was set back, and its times until %s have already run; they do not run again, so backfill the early ones after that time"
+                .formatted(text(lastRanMs())));
+  }
+
+  /** The command that repeats the times that have run, but are still to come. */
+  public String backfillOfEarly(long clockMs) {
+    return "signalbox backfill %s --from %s --to %s"
+        .formatted(job, text(clockMs - clockMs % 1_000), text(lastRanMs()));
   }
 
   /** Whether the next scheduled run waits for other jobs. */

@@ -130,6 +130,7 @@ final class StateMachine {
     if (setBack && state.scheduleRules().reportsRepeatedTimes()) {
       for (Plan plan : state.plans().all()) {
         plan.ranEarly(state.clockMs())
+            .map(text -> text + ": " + plan.backfillOfEarly(state.clockMs()))
             .ifPresent(text -> FreshnessAlerts.alert(step, AlertEvent.BLOCKED, plan.job(), text));
       }
     }
