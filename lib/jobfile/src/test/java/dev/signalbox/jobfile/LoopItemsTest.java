@@ -107,7 +107,8 @@ class LoopItemsTest {
   @ParameterizedTest
   @CsvSource({"each.First Name, each[\"First Name\"]", "each.a.@iot.id, each.a[\"@iot.id\"]"})
   void aFieldThatNeedsQuotesGetsThatAdvice(String written, String advised) {
-    String job = "{version: 2, tasks: {t: {for-each: [a], command: [x, '${%s}']}}}".formatted(written);
+    String job =
+        "{version: 2, tasks: {t: {for-each: [a], command: [x, '${%s}']}}}".formatted(written);
 
     assertThat(LocalJobs.errors(job)).contains("write ${" + advised + "}");
   }
