@@ -399,6 +399,7 @@ class Load(TypedDict, total=False):
     format: Literal["csv", "tsv", "jsonl", "json", "xlsx", "parquet"]
     hive: bool
     allow_empty: bool
+    partial: bool
     name_column: str
     time_column: str
     once: bool

@@ -9,6 +9,7 @@ import dev.signalbox.core.registry.DatasetEdge;
 import dev.signalbox.core.report.ReplicaFacts;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -25,7 +26,7 @@ public final class UnseenChanges {
     this.state = state;
     this.lineage = state.lineage();
     this.jobs = new RepairJobs(state, scope);
-    this.named = Set.copyOf(scope.jobs());
+    this.named = new TreeSet<>(scope.jobs());
   }
 
   /** At most one sentence for each cause, about the visible jobs and datasets. */
