@@ -29,29 +29,32 @@ final class LoopHazards {
     if (spec.when().rule() != TriggerRule.ALL_SUCCEEDED) {
       return Optional.empty();
     }
-    // A loop over a plain list has no task of its own, so its items are grouped here.
-    Map<String, Set<Upstream.Result>> byNeed = new TreeMap<>();
-    for (String need : spec.needs()) {
-      String loop = run.taskSpec(run.spec().indexOf(need)).listLoop();
-      byNeed
-          .computeIfAbsent(loop.isEmpty() ? need : loop, _ -> EnumSet.noneOf(Upstream.Result.class))
-          .addAll(Upstream.results(run, List.of(need)));
-    }
-    if (!byNeed.values().stream().allMatch(LoopHazards::hasWorked)) {
-      return Optional.empty();
-    }
     return Upstream.withItems(run, spec.needs())
         .filter(item -> run.task(item).state() == TaskState.SKIPPED)
         .filter(item -> run.task(item).last().isPresent())
         .mapToObj(run::taskSpec)
         .filter(item -> item.maySkipItself() && !item.isApproval())
         .findFirst()
+        // Only now, because the result of a skipped task costs a search of all its upstream tasks.
+        .filter(_ -> eachNeedHasWorked(run, spec))
         .filter(_ -> !(Triggers.byCondition(run, task, context) instanceof Triggers.Verdict.Skip))
         .map(
             item ->
                 WarningCode.LOOP_SKIPPED_ITEM.of(
                     "it does not run for the items that have succeeded, because %s was skipped; give it \"when: none-failed\""
                         .formatted(item.name())));
+  }
+
+  /** A loop over a plain list has no task of its own, so its items are grouped here. */
+  private static boolean eachNeedHasWorked(Run run, TaskSpec task) {
+    Map<String, Set<Upstream.Result>> byNeed = new TreeMap<>();
+    for (String need : task.needs()) {
+      String loop = run.taskSpec(run.spec().indexOf(need)).listLoop();
+      byNeed
+          .computeIfAbsent(loop.isEmpty() ? need : loop, _ -> EnumSet.noneOf(Upstream.Result.class))
+          .addAll(Upstream.results(run, List.of(need)));
+    }
+    return byNeed.values().stream().allMatch(LoopHazards::hasWorked);
   }
 
   private static boolean hasWorked(Set<Upstream.Result> results) {
