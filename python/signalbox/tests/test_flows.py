@@ -137,7 +137,7 @@ def retried():
     use_globals(), next_id(), create(), round_down()
     rows = [{{"n": 1}}, {{"n": 2}}]
     pick(rows)[0]["n"] = 3
-    found = list(batches())
+    found = [list(each) for each in batches()]
     try:
         truncate(connect().cursor()), stage(1), stage(2)
         assert task.info().attempt > 1
