@@ -206,8 +206,10 @@ def test_a_retry_warns_of_what_the_flow_does_outside_its_steps(tmp_path, server)
 
     assert "RuntimeError: not sent" in ended.stderr
     assert status["state"] == "SUCCEEDED"
-    assert [each["code"] for each in status["warningDetails"]] == ["step.other-globals", "step.repeated", "step.after-clean-up"]
-    assert "DELETE FROM orders" in status["warnings"][2]
+    assert [each["code"] for each in status["warningDetails"]] == ["step.other-globals", "step.repeated", "step.repeated", "step.after-clean-up"]
+    assert "send runs again, because it has returned False, and the flow has then raised" in status["warnings"][1]
+    assert "in_step, which deletes rows, is reused" in status["warnings"][2]
+    assert "DELETE FROM orders" in status["warnings"][3]
 
 
 class Scaler:
