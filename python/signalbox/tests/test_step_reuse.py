@@ -129,11 +129,16 @@ def pages():
 def lazy(): return [each.read_text() for each in pages()]
 
 @step
+def numbers(): yield from range(2)
+@step
+def collected(): note("collected"); return list(numbers())
+
+@step
 def gaps(): return [numpy.nan, math.nan, 1.0]
 
 def nans(): return [(each is numpy.nan, each is math.nan) for each in gaps()]
 
-CASES = [files, upload, cursor, in_memory, sentinel, lazy, nans, outage]
+CASES = [files, upload, cursor, in_memory, sentinel, lazy, collected, nans, outage]
 """
 
 # The steps reach their objects indirectly, and the flow commits only after its failure.

@@ -179,7 +179,8 @@ def _lazily(options: Options, args: Any, kwargs: Any) -> Any:
     if own := begin(options, args, kwargs):
         own.reuse()  # Only warns, if an earlier attempt has finished the call.
     yield from retried(options, start)
-    if own:
+    # Inside another step, that one's result stands for the items.
+    if own and not own.parent:
         own.inner_problem = "it is a generator; return a list instead, or remove @step"
         with own:
             pass
