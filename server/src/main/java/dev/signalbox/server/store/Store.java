@@ -5,6 +5,7 @@ import dev.signalbox.core.dataset.Holds;
 import dev.signalbox.core.failure.Failures;
 import dev.signalbox.core.job.Blob;
 import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.queue.Quotas;
 import dev.signalbox.core.registry.JobRegistry;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
@@ -188,7 +189,8 @@ public final class Store {
             state -> {
               JobRegistry registry = state.jobs();
               Failures failures = state.failures();
-              return () -> KeptRuns.of(registry, failures);
+              Quotas quotas = state.readyQueues().quotas().frozen();
+              return () -> KeptRuns.of(registry, failures, quotas::usage);
             });
     long nowMs = beforeMs + context.config().retention().toMillis();
     boolean more =

@@ -2,10 +2,13 @@ package dev.signalbox.server.store.history;
 
 import dev.signalbox.core.failure.Failure;
 import dev.signalbox.core.failure.Failures;
+import dev.signalbox.core.job.FullName;
+import dev.signalbox.core.queue.Quotas;
 import dev.signalbox.core.registry.JobRegistry;
 import dev.signalbox.core.registry.JobRetention;
 import dev.signalbox.core.registry.RegisteredJob;
 import java.util.List;
+import java.util.function.Function;
 
 /**
  * Which runs of one registered job outlive the cluster's retention.
@@ -17,11 +20,22 @@ public record KeptRuns(List<String> names, JobRetention retention, List<Long> fa
   /** Keeps a job whose failures nobody resolves from filling the disk. */
   static final int FAILURES_MAX = 1_000;
 
-  public static List<KeptRuns> of(JobRegistry jobs, Failures failures) {
+  public static List<KeptRuns> of(
+      JobRegistry jobs, Failures failures, Function<String, Quotas.Usage> byNamespace) {
     return jobs.all().stream()
         .filter(job -> !job.metadata().retention().isNone() || failures.count(job.name()) > 0)
-        .map(job -> of(job, jobs, failures))
+        .map(
+            job ->
+                isNearQuota(byNamespace.apply(FullName.namespace(job.name())))
+                    ? of(job, jobs, Failures.NONE)
+                    : of(job, jobs, failures))
         .toList();
+  }
+
+  /** A quota may be sized for the retention alone, so old failures must never fill it. */
+  private static boolean isNearQuota(Quotas.Usage usage) {
+    long max = usage.quota().storedBytesMax();
+    return max > 0 && usage.storedBytes() >= max / 4 * 3;
   }
 
   private static KeptRuns of(RegisteredJob job, JobRegistry jobs, Failures failures) {

@@ -3,12 +3,15 @@ package dev.signalbox.server.store.history;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.signalbox.core.auth.Quota;
 import dev.signalbox.core.failure.Failure;
 import dev.signalbox.core.failure.Failures;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Assets;
 import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.job.Resources;
 import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.queue.Quotas;
 import dev.signalbox.core.registry.JobDefinition;
 import dev.signalbox.core.registry.JobRegistry;
 import dev.signalbox.core.registry.JobRetention;
@@ -120,6 +123,7 @@ class RetainedRunsTest {
     var monthly = new JobDefinition(run(5).spec(), 0, Schedule.NONE, "", "");
     JobRegistry jobs =
         JobRegistry.NONE.with(List.of(JobRegistry.NONE.changed(monthly, "", 0)), List.of());
+    var unlimited = new Quotas.Usage("default", 0, 0, 0, Resources.NONE, Quota.NONE);
     Failures failures = Failures.NONE;
     for (long id = 1; id <= 5L * (KeptRuns.FAILURES_MAX + 1); id++) {
       Run run = run(id);
@@ -128,8 +132,8 @@ class RetainedRunsTest {
               new Failure(run.spec().name(), Work.of(run), id, id, "", Failure.Status.OPEN));
     }
 
-    assertThat(KeptRuns.of(jobs, Failures.NONE)).isEmpty();
-    assertThat(KeptRuns.of(jobs, failures))
+    assertThat(KeptRuns.of(jobs, Failures.NONE, _ -> unlimited)).isEmpty();
+    assertThat(KeptRuns.of(jobs, failures, _ -> unlimited))
         .singleElement()
         .satisfies(
             kept -> assertThat(kept.failures()).hasSize(KeptRuns.FAILURES_MAX).startsWith(10L));

@@ -100,6 +100,18 @@ class QuotaTest {
     Await.until("nothing counts", () -> usage("big").getStoredBytes() == 0);
   }
 
+  @Test
+  void oldFailuresDoNotBlockANamespaceAtItsQuota() throws Exception {
+    runs.apply("failing", "job", "a: {script: 'seq 1000; false'}");
+    runs.ended(runs.api().run(RunRequest.newBuilder().setJob("failing/job").build()).getId());
+    long failed = usage("failing").getStoredBytes();
+    assertThat(failed).isGreaterThan(3_000);
+
+    server.setPolicy(policy("failing", "server").setStoredBytesMax(failed));
+
+    Await.until("the failure has expired", () -> usage("failing").getStoredBytes() == 0);
+  }
+
   private Policy set(Policy.Builder policy) {
     return PoliciesGrpc.newBlockingStub(runs.channel()).setPolicy(policy.build());
   }
