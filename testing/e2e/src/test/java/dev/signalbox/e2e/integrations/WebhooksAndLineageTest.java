@@ -80,12 +80,12 @@ final class WebhooksAndLineageTest {
       assertAudited(first);
 
       String id = Files.readString(second.dataDir().resolve("member")).strip();
+      // A pause of this JVM causes an election, which the first server may win.
       Await.until(
-          "the second server leads",
-          () -> first.cli(first.admin, "cluster", "transfer-leader", id).exitCode() == 0);
-      Await.until(
-          "the run's end is reported",
-          () -> events.stream().anyMatch(event -> !event.contains("\"START\"")));
+          "the second server leads, and the run's end is reported",
+          () ->
+              first.cli(first.admin, "cluster", "transfer-leader", id).exitCode() == 0
+                  && events.stream().anyMatch(event -> !event.contains("\"START\"")));
       assertThat(events.getFirst()).contains("\"START\"");
       assertThat(String.join("", events))
           .contains("\"COMPLETE\"", "etl/site")
