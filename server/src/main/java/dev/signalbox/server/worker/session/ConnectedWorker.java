@@ -3,6 +3,7 @@ package dev.signalbox.server.worker.session;
 import dev.signalbox.api.members.v1.Begin;
 import dev.signalbox.api.members.v1.WorkResponse;
 import dev.signalbox.core.access.TaskSecrets;
+import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.machine.Effect;
 import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.core.run.AttemptKey;
@@ -78,9 +79,8 @@ final class ConnectedWorker implements WorkerPort {
   @Override
   public void begin(List<Held> held) {
     held.forEach(each -> send(message -> message.setHeld(heldMessage(each))));
-    send(
-        message ->
-            message.setBegin(Begin.newBuilder().setReadsDatasets(true).setReadsLevel5(true)));
+    Begin.Builder begin = Begin.newBuilder().setReadsDatasets(true).setReadsLevel5(true);
+    send(message -> message.setBegin(begin.setReadsLevel(FeatureLevel.CURRENT.number())));
   }
 
   @Override

@@ -265,6 +265,9 @@ public final class ServerSession implements Reports, AutoCloseable {
   }
 
   private static FeatureLevel readableBy(Begin begin) {
+    if (begin.getReadsLevel() > 0) {
+      return FeatureLevel.of(begin.getReadsLevel()).orElse(FeatureLevel.CURRENT);
+    }
     if (begin.getReadsLevel5()) {
       return FeatureLevel.L5;
     }

@@ -118,6 +118,15 @@ class WorkersTest {
     assertThat(Client.fetchAll(servers.get(1), job.getToken()).lines()).isEqualTo(all);
   }
 
+  @Test
+  void aTasksWarningReachesItsRun() throws Exception {
+    Job job =
+        servers.get(0).api().run(script("echo 'signalbox_warning=few: 3' >$SIGNALBOX_VALUES"));
+    Client.fetchAll(servers.get(0), job.getToken());
+
+    assertThat(run(job).getWarningCodesList()).containsExactly("few");
+  }
+
   private static boolean reached(Path progress, int part) throws Exception {
     String text = Files.exists(progress) ? Files.readString(progress).strip() : "";
     return !text.isEmpty() && Integer.parseInt(text) >= part;
