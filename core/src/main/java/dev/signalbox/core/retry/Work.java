@@ -8,6 +8,7 @@ import dev.signalbox.core.job.CopySpec;
 import dev.signalbox.core.job.DatasetKind;
 import dev.signalbox.core.job.FinalTables;
 import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.job.Location;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.registry.GitSync;
@@ -212,6 +213,8 @@ public record Work(
     Kind kind = kindOf(submission);
     if (kind == Kind.NEWEST_FILE) {
       inputs.keySet().removeAll(List.of("file", "file_name"));
+    } else if (isUndated(submission.values().text("file").orElse(""))) {
+      submission.values().text(ValueNames.FILE_VERSION).ifPresent(v -> inputs.put(" version", v));
     }
     boolean query =
         submission.cause() == Cause.SESSION || (single && first instanceof Action.Database);
@@ -224,6 +227,12 @@ public record Work(
         key.isEmpty() ? 0 : Bases.hashOf(Map.of("", key)),
         params,
         Bases.hashOf(inputs));
+  }
+
+  /** Such a name may be reused for each delivery, so a new version need not be a correction. */
+  private static boolean isUndated(String file) {
+    return !file.isEmpty()
+        && Location.parse(file).path().chars().filter(c -> c >= '0' && c <= '9').count() < 4;
   }
 
   private static Kind kindOf(Submission run) {

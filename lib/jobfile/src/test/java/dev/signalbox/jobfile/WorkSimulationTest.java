@@ -108,9 +108,12 @@ class WorkSimulationTest {
     List<Run> failed = missing.values().stream().flatMap(each -> each.values().stream()).toList();
     switch (random.nextInt(failed.isEmpty() ? 4 : 7)) {
       case 0 -> {
-        String file = random.nextInt(6) + ".csv";
-        submit("files", Map.of("file", file, "file_version", "v" + random.nextInt()), Cause.MANUAL);
-        finish(file, fails);
+        // One partner corrects its dated files, and another sends each day under the same name.
+        boolean dated = random.nextInt(4) > 0;
+        String file = dated ? "s3:2026-01-" + day + ".csv" : "s3:sales_v2.csv";
+        String version = "v" + random.nextInt();
+        submit("files", Map.of("file", file, "file_version", version), Cause.MANUAL);
+        finish(dated ? file : version, fails);
       }
       case 1 -> {
         Map<String, String> params =
