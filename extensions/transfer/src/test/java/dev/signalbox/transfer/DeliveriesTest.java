@@ -18,8 +18,10 @@ import dev.signalbox.spi.task.TaskProgram;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -31,6 +33,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -200,6 +203,30 @@ class DeliveriesTest {
 
     assertThat(contents("done")).containsOnlyKeys("a.csv");
     assertThat(directory.resolve("outputs")).content().contains("file.unfinished");
+  }
+
+  @Test
+  void aFileThatChangesIsNotAwaitedBeyondTheTimeout() throws Exception {
+    settle = "1h";
+    timeoutMs = 4_000;
+    know(NO_TRIGGER, List.of(), List.of(), false);
+    put("in/a.csv", "1");
+    var writer = Executors.newSingleThreadScheduledExecutor();
+    Path file = box.resolve("in/a.csv");
+    var _ = writer.scheduleWithFixedDelay(() -> grow(file), 0, 10, TimeUnit.MILLISECONDS);
+    try {
+      assertThatThrownBy(() -> move("box:in/a.csv")).hasMessageContaining("keeps changing");
+    } finally {
+      writer.shutdownNow();
+    }
+  }
+
+  private static void grow(Path file) {
+    try {
+      Files.writeString(file, "1", StandardOpenOption.APPEND);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   @Test

@@ -30,14 +30,14 @@ final class PathChecks {
   private PathChecks() {}
 
   /**
-   * Fails for a null or an empty task output that would remove files or data. A job may mean any
-   * other empty value, as "no filter", so that gives a warning.
+   * Fails for a null that would remove files or data. A job may mean any other empty value, as "no
+   * filter", so that gives a warning.
    */
   static Optional<String> warning(TaskSpec task, Resolver resolver) throws ExpressionException {
     Optional<String> warning = destroys(task) ? emptyFilter(task, resolver) : sharedFile(task);
     for (String path : paths(task)) {
       for (EmptyName name : EmptyName.in(path, resolver)) {
-        if (destroys(task) && (name.isNull() || !name.reference().matches("(params|vars)\\..*"))) {
+        if (destroys(task) && name.isNull()) {
           throw new ExpressionException(name.message());
         }
         warning = Optional.of(WarningCode.PATH_EMPTY_VALUE.prefix() + name.message() + ".");
@@ -49,9 +49,6 @@ final class PathChecks {
           && path.matches(isTarget ? "(?s).*//.*" : "(?s).*([/:]\\*.*|//.*|[/:])")) {
         String text =
             "the loop's item is null or empty, so " + path + " may select more than it names";
-        if (destroys(task)) {
-          throw new ExpressionException(text);
-        }
         warning = Optional.of(WarningCode.PATH_EMPTY_VALUE.prefix() + text + ".");
       }
     }

@@ -22,6 +22,11 @@ final class Uploads {
   private record Wait(SelectedFile file, long untilNs, int round, boolean shortened) {}
 
   private final Consumer<String> log;
+  private final long startNs = System.nanoTime();
+
+  /** The wait must not fail a task whose files are complete, so it leaves half of the timeout. */
+  private final long limitMs;
+
   private final List<SelectedFile> complete = new ArrayList<>();
   private final List<SelectedFile> changing = new ArrayList<>();
   private final List<SelectedFile> vanished = new ArrayList<>();
@@ -30,8 +35,7 @@ final class Uploads {
   Uploads(List<SelectedFile> files, Predicate<SelectedFile> vouched, FileScope scope)
       throws IOException {
     log = scope.log();
-    // The wait must not fail a task whose file is complete, so it leaves half of the timeout.
-    long limitMs = scope.known().timeoutMs() == 0 ? Long.MAX_VALUE : scope.known().timeoutMs() / 2;
+    limitMs = scope.known().timeoutMs() == 0 ? Long.MAX_VALUE : scope.known().timeoutMs() / 2;
     var waits = new PriorityQueue<Wait>(Comparator.comparingLong(Wait::untilNs));
     for (SelectedFile file : files) {
       long restMs = vouched.test(file) ? 0 : restMs(file);
@@ -93,7 +97,8 @@ final class Uploads {
     } else {
       var file =
           new SelectedFile(before.source(), now.linkedTo(before.item().target()), before.name());
-      if (wait.round() < ROUNDS_MAX) {
+      long waitedMs = (System.nanoTime() - startNs) / 1_000_000;
+      if (wait.round() < ROUNDS_MAX && waitedMs + settleMs(file) <= limitMs) {
         return Optional.of(new Wait(file, after(settleMs(file)), wait.round() + 1, false));
       }
       changing.add(file);

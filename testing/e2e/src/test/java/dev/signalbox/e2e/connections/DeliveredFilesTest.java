@@ -290,6 +290,7 @@ class DeliveredFilesTest {
   @Test
   void noValueWidensALocationUnnoticed() throws Exception {
     put("in/acme/a.csv", "id\n1\n");
+    put("old/b.csv", "id\n2\n");
     job(
         """
         params: {folder: ""}
@@ -298,7 +299,7 @@ class DeliveredFilesTest {
           blank: {script: 'echo name= >>"$SIGNALBOX_VALUES"; echo names:=[null] >>"$SIGNALBOX_VALUES"'}
           none: {needs: find, transfer: {from: "box:in/${tasks.find.name}/", to: "box:none/"}}
           star: {needs: find, load: "box:in/*/${tasks.find.name}*.csv", into: {file: "box:star.csv"}}
-          moved: {needs: blank, transfer: {from: "box:in/${tasks.blank.name}/", to: "box:moved/", move: true}}
+          moved: {needs: blank, transfer: {from: "box:old/${tasks.blank.name}/", to: "box:moved/", move: true}}
           item: {needs: blank, for-each: "${tasks.blank.names}", transfer: {from: "box:in/${each}/", to: "box:item/"}}
           nested:
             needs: find
@@ -326,6 +327,7 @@ class DeliveredFilesTest {
             ".csv",
             "in/acme/a.csv",
             "meant/acme/a.csv",
+            "moved/b.csv",
             "nested/acme/a.csv",
             "none/acme/a.csv",
             "read/acme/a.csv",
@@ -336,7 +338,7 @@ class DeliveredFilesTest {
     assertThat(cli("status " + run).out().lines().filter(line -> line.contains("path.empty-value")))
         .as("a warning for each task that has read or written, except \"meant\"")
         .hasSize(5)
-        .anyMatch(line -> line.contains("(and 1 more)"));
+        .anyMatch(line -> line.contains("(and 2 more)"));
     assertThat(ok("list --warning path.empty-value")).contains("FAILED");
   }
 }
