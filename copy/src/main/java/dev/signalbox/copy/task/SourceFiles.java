@@ -88,6 +88,7 @@ final class SourceFiles implements Closeable {
       List<SelectedFile> chosen =
           (hive ? parts(selection) : selection.require(load, allowsNone()))
               .stream().map(this::belowWatchedDirectory).toList();
+      selection.warnOfContent(format.keys().isOn(Name.PARTIAL));
       List<SourceFile> files = new ArrayList<>();
       for (SelectedFile file : withoutLinks(chosen)) {
         download(file, files);

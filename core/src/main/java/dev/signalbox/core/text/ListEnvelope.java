@@ -26,7 +26,8 @@ public record ListEnvelope(String items, Map<String, Object> fields) {
       names(
           "next(page|records)?(token|cursor|link|url|offset|uri)?|next\\.(after|link|href|cursor|offset)");
   private static final Pattern MORE = names("has(more|next)(pages?|results)?|more|istruncated");
-  private static final Pattern DONE = names("done|islast(page)?");
+  private static final Pattern DONE = names("done|islast(page)?|endofstream");
+  private static final Pattern ERROR_TEXT = names("err(or)?(message|msg|description|text)");
   private static final Pattern CUT = names("incomplete(results|search)|timedout");
   private static final Pattern TOTAL =
       Pattern.compile(
@@ -74,7 +75,9 @@ public record ListEnvelope(String items, Map<String, Object> fields) {
         fields.keySet().stream().anyMatch(path -> path.startsWith("error."))
             || !List.of("", "false", "0").contains(at("error").toString())
             || at("status").toString().matches("(?i)error|fail(ed|ure)?")
-            || at("success").toString().equals("false");
+            || at("success").toString().equals("false")
+            || find(ERROR_TEXT, text -> !text.toString().matches("(?i)|ok|success|none|no errors?"))
+                .isPresent();
     return (vague && !hasItems)
         || fields.containsKey(FIRST_ERROR)
         || at("errors").equals(true)

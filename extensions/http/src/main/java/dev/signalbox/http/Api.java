@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -70,6 +71,10 @@ final class Api implements AutoCloseable {
     base = URI.create(connection.get(Connection.URL));
     calls = new HttpCalls(connection, log, Thread::sleep);
     tokens = new AccessTokens(connection, log);
+  }
+
+  void leaveToCaller(IntPredicate statuses) {
+    calls.leaveToCaller(statuses);
   }
 
   int lostResponses() {

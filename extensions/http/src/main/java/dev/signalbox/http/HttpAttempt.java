@@ -44,6 +44,7 @@ final class HttpAttempt {
     this.api = api;
     call = Bodies.call(context);
     responses = new Responses(context);
+    api.leaveToCaller(responses::allows);
   }
 
   static void run(TaskContext context) throws IOException {
@@ -148,6 +149,11 @@ final class HttpAttempt {
   }
 
   private void checkSaved(Path file, HttpResponse<?> response) throws IOException {
+    if (!context.text(HttpTask.ERROR).equals(Optional.of("none"))) {
+      try (InputStream in = Files.newInputStream(file)) {
+        Responses.webPageWarning(file.getFileName().toString(), in).ifPresent(context::note);
+      }
+    }
     if (context.text(HttpTask.ERROR).filter(field -> !field.equals("none")).isPresent()) {
       responses.checkError(JsonBody.read(opened(file), response), false);
     } else if (Files.size(file) <= CHECKED_BYTES_MAX) {

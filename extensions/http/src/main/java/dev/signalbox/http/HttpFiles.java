@@ -1,8 +1,10 @@
 package dev.signalbox.http;
 
+import dev.signalbox.core.warning.WarningCode;
 import dev.signalbox.spi.connection.FileStore;
 import dev.signalbox.spi.net.HttpCalls;
 import dev.signalbox.spi.net.Urls;
+import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.http.HttpResponse;
@@ -22,6 +24,8 @@ final class HttpFiles implements FileStore {
   /** The responses of {@link #stat}, which uses GET because many services reject HEAD. */
   private final Map<String, InputStream> unread = new HashMap<>();
 
+  private final Map<String, String> warnings = new HashMap<>();
+
   HttpFiles(Api api) {
     this.api = api;
   }
@@ -32,7 +36,18 @@ final class HttpFiles implements FileStore {
     if (response.statusCode() == 404) {
       return Optional.empty();
     }
-    unread.put(path, Api.decoded(HttpCalls.success(response), response));
+    var body = new BufferedInputStream(Api.decoded(HttpCalls.success(response), response));
+    unread.put(path, body);
+    if (Paging.nextLink(response).isPresent()) {
+      warnings.put(
+          path,
+          WarningCode.HTTP_MORE_PAGES.prefix()
+              + path
+              + " links to a next page. Fetch the list with \"http\" and \"pages: {link: header}\".");
+    }
+    body.mark(Responses.SNIFFED_BYTES);
+    Responses.webPageWarning(path, body).ifPresent(line -> warnings.put(path, line));
+    body.reset();
     var headers = response.headers();
     long size =
         headers.firstValue("Content-Encoding").isPresent()
@@ -44,6 +59,11 @@ final class HttpFiles implements FileStore {
             size,
             headers.firstValue("ETag").or(() -> headers.firstValue("Last-Modified")).orElse(""),
             headers.firstValue("Last-Modified").map(HttpFiles::epochMs).orElse(0L)));
+  }
+
+  @Override
+  public Optional<String> warning(Item file) {
+    return Optional.ofNullable(warnings.get(file.path()));
   }
 
   private static long epochMs(String date) {

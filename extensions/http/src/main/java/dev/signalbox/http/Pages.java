@@ -112,14 +112,13 @@ final class Pages {
               + ", or its pages overlap, so items may be missing or doubled; page by a cursor, sort by id, or name the fields that identify an item in \"key\".");
       return;
     }
+    if (endsAtNotFound && !showsEnd(reached)) {
+      throw new IOException(
+          "page %d returned 404, which may be a gateway's; if the service ends its lists so, set \"allow-status: 404\""
+              .formatted(pages + 1));
+    }
     Optional<String> problem =
         leftovers.problem(reached, paging.skipped().isPresent() ? pages : Integer.MAX_VALUE);
-    if (problem.isEmpty() && endsAtNotFound && !showsEnd(reached)) {
-      context.note(
-          WarningCode.HTTP_MORE_PAGES.prefix()
-              + "the list has ended with a 404, which may be a gateway's; if the service ends so, set \"allow-status: 404\".");
-      return;
-    }
     (problem.isEmpty() && !leftovers.hasTotalOf(file.distinct()) ? pageZero() : problem)
         .ifPresent(
             text ->
@@ -195,7 +194,10 @@ final class Pages {
   private boolean advance(Page page, JsonNode list, long total) throws IOException {
     String request = paging.request();
     JsonBody body = page.body();
-    promisesMore = paging.has("more") && saysMore(body);
+    if (paging.has("done") && isTrue(body, "done")) {
+      return false;
+    }
+    promisesMore = paging.has("done") || (paging.has("more") && isTrue(body, "more"));
     if (paging.has("more") && !promisesMore) {
       leftovers.endBy(body, JsonBody.dotted(JsonBody.path(paging.option("more"))));
       return false;
@@ -256,9 +258,9 @@ final class Pages {
     return Hashes.sha256Hex(text.getBytes(StandardCharsets.UTF_8));
   }
 
-  private boolean saysMore(JsonBody body) throws IOException {
-    String path = JsonBody.path(paging.option("more"));
-    if (body.at(path).isMissingNode() && !JsonBody.isOptional(paging.option("more"))) {
+  private boolean isTrue(JsonBody body, String key) throws IOException {
+    String path = JsonBody.path(paging.option(key));
+    if (body.at(path).isMissingNode() && !JsonBody.isOptional(paging.option(key))) {
       throw body.lacks(path);
     }
     return body.at(path).asBoolean() || body.at(path).asText().matches("(?i)true|y(es)?|[1-9]\\d*");
@@ -329,6 +331,9 @@ final class Pages {
       if (meant.isPresent()) {
         throw misspelled(path, meant.get());
       }
+      if (first != null && isUnlike(body.root(), first.root())) {
+        warnOfMore("the list has ended at a page that may be an error notice; " + body.shape());
+      }
       return JsonNodeFactory.instance.arrayNode();
     }
     if (list.isMissingNode()) {
@@ -345,6 +350,10 @@ final class Pages {
               + body.shape());
     }
     return list;
+  }
+
+  private static boolean isUnlike(JsonNode page, JsonNode other) {
+    return !page.isEmpty() && page.propertyStream().noneMatch(each -> other.has(each.getKey()));
   }
 
   private static IOException misspelled(String path, String meant) {

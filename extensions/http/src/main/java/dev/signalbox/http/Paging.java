@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 
 /** The request for a list's current page, and how the setting {@code pages} advances it. */
 final class Paging {
-  static final String KEYS = "link|cursor|param|offset|page|in|url|more|total|at-most";
+  static final String KEYS = "link|cursor|param|offset|page|in|url|more|done|total|at-most";
   private static final Pattern NEXT_LINK =
       Pattern.compile(
           "(?i)<([^>]*)>[^<]*?;\\s*rel\\s*=\\s*(?:\"(?:[^\"]*\\s)?)?next(?![\\w-])([^<]*)");
@@ -72,6 +72,9 @@ final class Paging {
     }
     if (!paging.getOrDefault("at-most", "1").matches("[1-9]\\d{0,8}")) {
       return Optional.of("needs a positive number for \"at-most\"");
+    }
+    if (paging.containsKey("more") && paging.containsKey("done")) {
+      return Optional.of("takes only one of \"more\" and \"done\" in \"pages\"");
     }
     String place = paging.getOrDefault("in", "query");
     if (!place.equals("query")

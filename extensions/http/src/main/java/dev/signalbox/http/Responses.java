@@ -23,6 +23,11 @@ import java.util.Optional;
 final class Responses {
   static final int LOGGED_BYTES_MAX = 64 * 1024;
   private static final int EXCERPT_CHARS = 1_000;
+  static final int SNIFFED_BYTES = 1_024;
+
+  /** Without .xls, because many such exports are HTML. */
+  private static final String DATA_FILE =
+      "(?is).*\\.(csv|tsv|jsonl?|ndjson|xlsx|parquet|zip|gz|pdf|pgp|gpg)";
 
   private final TaskContext context;
   private final String errorField;
@@ -137,6 +142,20 @@ final class Responses {
         .firstValue("Content-Type")
         .orElse("")
         .matches("(?i)text/.*|.*(json|xml|charset).*");
+  }
+
+  /** A warning's line, if a page such as a sign-in form has come in place of a data file. */
+  static Optional<String> webPageWarning(String name, InputStream body) throws IOException {
+    // Scripts often send their exports as text/html, so the content decides.
+    boolean isPage =
+        name.matches(DATA_FILE)
+            && new String(body.readNBytes(SNIFFED_BYTES), UTF_8)
+                .matches("(?is)\\W*<(!doctype html|html)\\b.*");
+    return Optional.of(
+            WarningCode.HTTP_ERROR_BODY.prefix()
+                + "the response for %s is a web page, such as a sign-in form or an error page."
+                    .formatted(name))
+        .filter(_ -> isPage);
   }
 
   /** Checks a body, or its start, that the task need not parse otherwise. */

@@ -63,6 +63,10 @@ class ResponsesTest {
                   new String(exchange.getRequestBody().readAllBytes(), UTF_8)));
       String reply = replies.isEmpty() ? "404" : replies.removeFirst().strip();
       exchange.getResponseHeaders().add("ETag", "\"v1\"");
+      if (reply.equals("403")) {
+        exchange.getResponseHeaders().add("X-RateLimit-Remaining", "0");
+        exchange.getResponseHeaders().add("X-RateLimit-Reset", "1");
+      }
       exchange
           .getResponseHeaders()
           .add(
@@ -122,8 +126,6 @@ class ResponsesTest {
     pages.page=p allow-status.0=404 | {'d': [1]}; 404; {'d': [0]}                         | [1]     | page 0 has items
     pages.page=p                 | {'d': [1]}; {'d': []}; {'d': [1]}                      | [1]     | ``
     pages.page=p query.p=1 allow-status.0=404 | {'d': [1]}; 404; {'d': [0]}               | [1]     | ``
-    pages.page=p query.p=1       | {'d': [1]}; 404                                        | [1]     | gateway
-    pages.offset=o               | {'d': [1, 2]}; {'d': [3, 4]}; 404                      | [1,2,3,4] | gateway
     pages.offset=o               | {'d': [1, 2]}; {'d': [3]}; 404                         | [1,2,3] | ``
     pages.offset=o               | {'d': [1], 'total': 1}; 404                            | [1]     | ``
     pages.offset=o               | {'d': [1], 'has_more': false}; 404                     | [1]     | ``
@@ -147,7 +149,6 @@ class ResponsesTest {
     pages.offset=o               | {'d': [0], 'total': 3}; {'d': [2], 'total': 2}; 404; {'d': [1], 'total': 2}; {'d': [2], 'total': 2} | [1,2] | ``
     pages.offset=o               | {'d': [0], 'total': 4}; {'d': [2], 'total': 3}; 404; {'d': [1], 'total': 3}; {'d': [3], 'total': 2} | [1,3] | has changed
     pages.offset=o               | {'d': [{'id': 2}], 'total': 2}; {'d': [{'id': 2}, {'id': 1}], 'total': 3} | [{"id":2},{"id":1}] | ``
-    pages.offset=o               | {'d': [1], 'isLast': false}; 404                       | [1]     | isLast
     pages.page=p query.p=1       | {'d': [1], 'total_pages': 3}; {'d': []}; {'d': [2], 'total_pages': 3}; {'d': [2]} | [1,2] | ``
     pages.page=p query.p=1 pages.more=m | {'d': [1], 'm': true}; {'d': [], 'm': true}; {'d': [2], 'm': false} | [1,2] | ``
     ``                           | {'d': [1], 'nbPages': 2}                               | [1]     | has 2 pages
@@ -155,7 +156,13 @@ class ResponsesTest {
     ``                           | {'d': [{'id': 1}, {'id': 1, 'v': 2}]}                  | [{"id":1},{"id":1,"v":2}] | ``
     ``                           | {'d': [1], 'errors': [{'message': 'partly'}]}          | [1]     | partly
     pages.page=p query.p=1       | {'d': [1]}; {'d': [], 'success': false}                | [1]     | reports an error
-    pages.page=p query.p=1       | {'d': [1]}; HTML                                       | [1]     | gateway
+    pages.page=p query.p=1       | {'d': [1]}; {'d': [], 'error_message': 'over the limit'} | [1]   | over the limit
+    pages.page=p query.p=1       | {'d': [1]}; {'d': [], 'errmsg': 'ok', 'errorMessage': ''} | [1]  | ``
+    ``                           | {'d': [1], 'end_of_stream': false}                     | [1]     | end_of_stream
+    pages.cursor=c pages.param=c pages.done=e | {'d': [1], 'c': 1, 'e': false}; {'d': [], 'c': 2, 'e': false}; {'d': [2], 'c': 3, 'e': true} | [1,2] | ``
+    pages.page=p query.p=1 items=d? | {'d': [1]}; {'Note': 'too many calls'}              | [1]     | may be an error notice
+    pages.page=p query.p=1 items=d? | {'d': [1], 'n': 1}; {'n': 0}                        | [1]     | ``
+    pages.page=p query.p=1 items=d? | {'d': [1]}; {}                                      | [1]     | ``
     pages.page=p query.p=1 pages.more=m | {'d': [1], 'm': 'True'}; {'d': [2], 'm': 'False'} | [1,2] | ``
     pages.page=p query.p=1 pages.more=isLast | {'d': [1], 'isLast': false}                | [1]     | isLast
     pages.cursor=header:ETag pages.param=c | {'d': [1]}; {'d': [2]}; {'d': []}            | [1,2]   | ``
@@ -194,6 +201,10 @@ class ResponsesTest {
     items=d save=a.json pages.page=p          | 404                                           | returned 404
     items=d save=a.json pages.page=p pages.more=m | {'d': [1], 'm': true}; 404                | returned 404
     items=d save=a.json pages.cursor=c pages.param=c | {'d': [1], 'c': 1}; 404                | returned 404
+    items=d save=a.json pages.page=p          | {'d': [1]}; HTML                              | gateway
+    items=d save=a.json pages.offset=o        | {'d': [1, 2]}; {'d': [3, 4]}; 404             | gateway
+    items=d save=a.json pages.offset=o        | {'d': [1], 'isLast': false}; 404              | gateway
+    items=d save=a.json pages.offset=o        | {'d': [1], 'total': 2}; 404                   | gateway
     items=d save=a.json key.0=id              | {'d': [{'ID': 1}]}                            | an item has no
     query[].id.0000+=[]                       | {}                                            | is empty
     files.f=../outputs                        | {}                                            | no asset or artifact
@@ -203,6 +214,31 @@ class ResponsesTest {
 
     assertThatThrownBy(() -> run(settings)).hasMessageContaining(message);
     assertThat(directory.toFile().list()).containsExactly("outputs");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "save=a.csv, <!DOCTYPE html><form>, true",
+    "save=a.zip, <html lang=en>, true",
+    "save=a.csv error=none, <html>, false",
+    "save=a.html, <html>, false",
+    "save=a.xls, <html>, false",
+    "save=a.csv, <b>name</b>, false"
+  })
+  void aWebPageInPlaceOfADataFileIsAWarning(String settings, String body, boolean warns)
+      throws Exception {
+    replies.add(body);
+    run(settings);
+
+    assertThat(log.toString(UTF_8).contains("is a web page")).isEqualTo(warns);
+  }
+
+  @Test
+  void anAllowedStatusDoesNotWaitForItsQuota() throws Exception {
+    replies.add("403");
+
+    assertThat(run("allow-status.0=403")).contains("403");
+    assertThat(requests).hasSize(1);
   }
 
   @Test

@@ -76,6 +76,7 @@ final class Transfer {
     from.problems().forEach(problem -> failures.add(new IOException(problem)));
     int movedBefore = checkMissing();
     from.requireAny(context.flag(TransferTask.ALLOW_EMPTY) || movedBefore + failures.size() > 0);
+    from.warnOfContent(false);
     check(files);
     if (!to.location().isRemote() && to.isDirectory()) {
       Files.createDirectories(context.directory().resolve(to.location().path()));

@@ -106,6 +106,11 @@ public interface FileStore extends Closeable {
     return OptionalLong.empty();
   }
 
+  /** A warning's line, if {@link #stat} has seen that the content is not the whole file. */
+  default Optional<String> warning(Item file) {
+    return Optional.empty();
+  }
+
   /** A name for an unfinished file, which no {@link FilePattern} matches. */
   static String partialName() {
     return FilePattern.PARTIAL + UUID.randomUUID();

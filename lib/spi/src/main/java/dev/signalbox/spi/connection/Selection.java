@@ -193,6 +193,14 @@ public final class Selection implements Closeable {
     files.sort(Comparator.comparing(file -> order.getOrDefault(file.location(), 0)));
   }
 
+  /** Logs the stores' warnings. {@code partial} allows the first page of a list. */
+  public void warnOfContent(boolean partial) {
+    files.stream()
+        .flatMap(file -> file.source().store().warning(file.item()).stream())
+        .filter(line -> !(partial && line.startsWith(WarningCode.HTTP_MORE_PAGES.prefix())))
+        .forEach(scope.log());
+  }
+
   /** Fails if a location has selected nothing. An empty list is an empty day. */
   public void requireAny(boolean allowsNone) throws IOException {
     if (files.isEmpty() && single.isPresent() && !allowsNone && !followsLoad) {

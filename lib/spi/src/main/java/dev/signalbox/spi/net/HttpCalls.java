@@ -21,6 +21,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 
@@ -46,6 +47,7 @@ public final class HttpCalls implements AutoCloseable {
   private final Consumer<String> log;
   private final Sleep sleep;
   private Optional<Duration> budget = Optional.empty();
+  private IntPredicate handled = _ -> false;
   private int lostResponses;
   private int pauses;
 
@@ -58,6 +60,11 @@ public final class HttpCalls implements AutoCloseable {
     client = newClient(proxy, tls);
     this.log = log;
     this.sleep = sleep;
+  }
+
+  /** The caller handles these statuses, so they do not wait for the reset of a quota. */
+  public void leaveToCaller(IntPredicate statuses) {
+    handled = statuses;
   }
 
   public static HttpClient newClient(HttpProxy proxy, Optional<SSLContext> tls) {
@@ -119,7 +126,9 @@ public final class HttpCalls implements AutoCloseable {
       try {
         HttpResponse<InputStream> response = exchange(request);
         int status = response.statusCode();
-        Optional<Duration> reset = untilReset(response.headers(), status, Instant.now());
+        boolean waits = !handled.test(status);
+        Optional<Duration> reset =
+            untilReset(response.headers(), status, Instant.now()).filter(_ -> waits);
         Optional<Duration> asked =
             response
                 .headers()
@@ -130,7 +139,7 @@ public final class HttpCalls implements AutoCloseable {
         boolean limited =
             status == 429
                 || reset.isPresent()
-                || (status == 403 && peek(response).matches("(?is).*rate ?limit.*"))
+                || (status == 403 && waits && peek(response).matches("(?is).*rate ?limit.*"))
                 || (asked.isPresent() && safe && (status == 403 || status == 503));
         if (repeats
             >= (limited

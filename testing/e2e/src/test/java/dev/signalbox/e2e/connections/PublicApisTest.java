@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** A strict job of at most twelve lines reads each {@link PublicApi}, also on its bad days. */
@@ -133,12 +134,25 @@ class PublicApisTest {
     return PublicApi.all();
   }
 
+  private Launcher.Result cli(String... arguments) throws Exception {
+    return Launcher.runWith(
+        dir,
+        Map.of("SIGNALBOX_SERVER", SHARED.get().address(), "SIGNALBOX_NAMESPACE", namespace),
+        arguments);
+  }
+
+  private HttpServer connect(Service service) throws Exception {
+    HttpServer server =
+        HttpServer.create(
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0, "/", service::serve);
+    server.start();
+    String origin = "http://127.0.0.1:" + server.getAddress().getPort();
+    ok("set", "connection", "set", "api", origin, "token-url=" + origin + "/token", "client-id=me");
+    return server;
+  }
+
   private void ok(String what, String... arguments) throws Exception {
-    Launcher.Result result =
-        Launcher.runWith(
-            dir,
-            Map.of("SIGNALBOX_SERVER", SHARED.get().address(), "SIGNALBOX_NAMESPACE", namespace),
-            arguments);
+    Launcher.Result result = cli(arguments);
     assertThat(result.exitCode()).as("%s: %s", what, result).isZero();
   }
 
@@ -167,20 +181,8 @@ class PublicApisTest {
     assertThat(job.lines()).hasSizeLessThanOrEqualTo(12);
     Files.writeString(dir.resolve("job.yaml"), job);
     Service service = new Service(api);
-    HttpServer server =
-        HttpServer.create(
-            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0, "/", service::serve);
-    server.start();
+    HttpServer server = connect(service);
     try {
-      String origin = "http://127.0.0.1:" + server.getAddress().getPort();
-      ok(
-          "connection",
-          "connection",
-          "set",
-          "api",
-          origin,
-          "token-url=" + origin + "/token",
-          "client-id=me");
       for (Day day : Day.values()) {
         service.begin(day);
         ok(day.name(), "run", "job.yaml");
@@ -193,6 +195,34 @@ class PublicApisTest {
             .as("%s has had its mishap", day)
             .isEqualTo(day.compareTo(Day.EXPIRING_TOKEN) >= 0);
       }
+    } finally {
+      server.stop(0);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          load: {file: 'api:issues', format: json}                | ONE_PAGE   | false
+          load: {file: 'api:issues', format: json}                | FULL_PAGES | true
+          load: {file: 'api:issues', format: json, partial: true} | FULL_PAGES | false
+          transfer: {from: 'api:issues', to: issues.json}         | FULL_PAGES | true
+          """)
+  void aLocationThatLinksToAnotherPageWarns(String task, Day day, boolean warns) throws Exception {
+    String into = task.startsWith("load") ? "\ninto: {artifact: issues.csv}" : "";
+    Files.writeString(dir.resolve("job.yaml"), "version: 2\n" + task + into);
+    Service service =
+        new Service(
+            apis().stream().filter(api -> api.name().equals("GitHub")).findFirst().orElseThrow());
+    service.begin(day);
+    HttpServer server = connect(service);
+    try {
+      Launcher.Result result = cli("run", "job.yaml");
+
+      assertThat(result.exitCode()).as("%s", result).isZero();
+      assertThat(result.toString().contains("http.more-pages")).as("%s", result).isEqualTo(warns);
     } finally {
       server.stop(0);
     }
