@@ -326,7 +326,7 @@ public final class CopyTask implements Copy {
       return outputs;
     }
     if (opened.isBlank()) {
-      empty.warnIfRowsAreRemoved();
+      empty.checkRemovedRows(opened.mayMeanNoRows());
     }
     return write(rows, outputs);
   }

@@ -1,6 +1,7 @@
 package dev.signalbox.copy.task;
 
 import dev.signalbox.copy.db.Catalog;
+import dev.signalbox.copy.db.CopyErrors;
 import dev.signalbox.copy.db.Session;
 import dev.signalbox.copy.db.Session.Product;
 import dev.signalbox.copy.db.TableName;
@@ -101,11 +102,17 @@ record EmptyDay(Session session, LoadPolicy policy) {
     return Optional.of(" from " + session.quote(table()) + " where " + condition);
   }
 
-  /** A blank file can also be a failed export, or an upload that has just begun. */
-  void warnIfRowsAreRemoved() throws SQLException, IOException {
+  /** A blank file can also be a failed export, so it removes rows only if the job allows that. */
+  void checkRemovedRows(boolean allowed) throws SQLException, IOException {
     boolean byWindow = spec().mode() == Mode.WINDOW;
     Optional<String> rows = replacedRows();
     String count = rows.isEmpty() ? "0" : session.string("select count(*)" + rows.get());
+    if (!count.equals("0") && !allowed) {
+      throw CopyErrors.invalid(
+          spec().load()
+              + " is blank, and would remove %s rows; if that is meant, set \"allow-empty: true\" in \"load\""
+                  .formatted(count));
+    }
     if (!count.equals("0")) {
       session.log(
           WarningCode.LOAD_EMPTY.prefix()

@@ -58,8 +58,7 @@ final class FileInput {
     for (SourceFile file : files) {
       boolean blank = isBlank(file.content());
       confirmed |= !blank;
-      // JSON lines, and text without a header, have no other way to say that there are no rows.
-      if (blank && kind != FileKind.JSON_LINES && !(kind.isDelimited() && hasNames())) {
+      if (blank && !isBlankWithoutRows()) {
         blanks.add(file.location());
       }
       if (blank || lacksColumns(file.content())) {
@@ -134,6 +133,16 @@ final class FileInput {
   /** Whether there is no file, or none with more than white space. */
   boolean isBlank() {
     return !confirmed;
+  }
+
+  /** Whether a blank input can mean "no rows", because the job or the format says so. */
+  boolean mayMeanNoRows() {
+    return format.keys().isOn(Name.ALLOW_EMPTY) || isBlankWithoutRows();
+  }
+
+  /** JSON lines, and text without a header, have no other way to say that there are no rows. */
+  private boolean isBlankWithoutRows() {
+    return kind == FileKind.JSON_LINES || (kind.isDelimited() && hasNames());
   }
 
   /** Reads only small files to be sure. */

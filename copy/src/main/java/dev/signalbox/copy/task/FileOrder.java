@@ -17,7 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.BiPredicate;
+import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -85,7 +85,7 @@ final class FileOrder {
     KnownFiles known = KnownFiles.in(order.target(), Map.of(), "");
     // Merge itself judges the file that has started the run.
     if (known.inTurn() && !order.spec().load().equals(known.trigger().location())) {
-      find(session, rows, false, (file, ms) -> mergedMs(file) == 0 && ms > file.modifiedMs())
+      find(session, rows, false, this::overtaken)
           .ifPresent(
               file ->
                   session.log(
@@ -94,18 +94,28 @@ final class FileOrder {
                           + " has an earlier time than a file that was loaded before it, so rows are left out."));
     }
     if (files.stream().anyMatch(this::isSentAgain)) {
-      find(
-              session,
-              rows,
-              true,
-              (file, ms) -> isSentAgain(file) && mergedMs(file) < ms && ms < file.modifiedMs())
+      find(session, rows, true, this::undoing)
           .ifPresent(
               file ->
                   session.log(
                       WarningCode.LOAD_REPEATED.prefix()
                           + file.location()
-                          + " has the content of an earlier file, and undoes the changes of a later one."));
+                          + " has the content of an earlier file, and may undo the changes of a later one."));
     }
+  }
+
+  private Optional<SourceFile> overtaken(List<SourceFile> some, long rowMs) {
+    return Optional.of(some.getFirst())
+        .filter(first -> rowMs > first.modifiedMs())
+        .filter(_ -> some.stream().allMatch(file -> mergedMs(file) == 0));
+  }
+
+  /** A row that has come from one of these files is only replaced by itself. */
+  private Optional<SourceFile> undoing(List<SourceFile> some, long rowMs) {
+    return some.stream()
+        .filter(file -> isSentAgain(file) && mergedMs(file) < rowMs && rowMs < file.modifiedMs())
+        .findFirst()
+        .filter(_ -> some.stream().noneMatch(file -> mergedMs(file) == rowMs));
   }
 
   private long mergedMs(SourceFile file) {
@@ -117,12 +127,16 @@ final class FileOrder {
   }
 
   /**
-   * Tests each file with the table's latest time for any of its keys.
+   * Tests the files of each time, such as an archive's members, with the table's times for their
+   * keys.
    *
    * @param newest whether a key counts only for the newest of the files that have it
    */
   private Optional<SourceFile> find(
-      Session session, LoadPolicy.Merged rows, boolean newest, BiPredicate<SourceFile, Long> test)
+      Session session,
+      LoadPolicy.Merged rows,
+      boolean newest,
+      BiFunction<List<SourceFile>, Long, Optional<SourceFile>> test)
       throws SQLException {
     Optional<TargetColumn> time = TargetColumn.find(rows.staged(), column);
     if (time.isEmpty() || order.spec().keys().stream().anyMatch(column::equalsIgnoreCase)) {
@@ -132,7 +146,7 @@ final class FileOrder {
     String name = session.quote(time.get().name());
     String staged = session.quote(rows.staging());
     String query =
-        "select s.%1$s, max(t.%1$s) from %2$s s join %3$s t on %4$s group by s.%1$s"
+        "select distinct s.%1$s, t.%1$s from %2$s s join %3$s t on %4$s"
             .formatted(
                 name,
                 newest
@@ -143,13 +157,15 @@ final class FileOrder {
                 keys.stream()
                     .map(key -> "t.%1$s = s.%1$s".formatted(session.quote(key)))
                     .collect(Collectors.joining(" and ")));
-    // Only its time shows the file of a staged row, so all files of that time must pass the test.
+    // Only its time shows the file of a staged row.
     Map<Long, List<SourceFile>> byTime =
         files.stream().collect(Collectors.groupingBy(SourceFile::modifiedMs));
     for (List<String> row : session.rows(query, List.of())) {
       List<SourceFile> some = byTime.get(timeMs(row.getFirst()));
-      if (some != null && some.stream().allMatch(file -> test.test(file, timeMs(row.getLast())))) {
-        return Optional.of(some.getFirst());
+      Optional<SourceFile> found =
+          some == null ? Optional.empty() : test.apply(some, timeMs(row.getLast()));
+      if (found.isPresent()) {
+        return found;
       }
     }
     return Optional.empty();

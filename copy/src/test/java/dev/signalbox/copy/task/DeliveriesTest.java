@@ -202,9 +202,13 @@ class DeliveriesTest {
       boolean suspect = warns && !kind.equals("jsonl");
       assertThat(copies.log().contains("0." + kind + " is blank")).isEqualTo(suspect);
 
-      load("0." + kind, "", mode);
-      assertThat(copies.log().contains("0." + kind + " is blank")).isEqualTo(suspect);
       boolean removes = mode == Mode.REPLACE || mode == Mode.WINDOW;
+      if (removes && suspect) {
+        assertThatThrownBy(() -> load("0." + kind, "", mode)).hasMessageContaining("allow-empty");
+        assertThat(copies.table(URL)).endsWith("[1,'2026-01-01']");
+      }
+      load("0." + kind, removes && suspect ? "ALLOW_EMPTY=true" : "", mode);
+      assertThat(copies.log().contains("0." + kind + " is blank")).isEqualTo(suspect && !removes);
       assertThat(copies.log().contains("has no content")).isEqualTo(removes && warns);
       assertThat(copies.table(URL))
           .isEqualTo("['id BIGINT, day DATE']" + (removes ? "" : " [1,'2026-01-01']"));

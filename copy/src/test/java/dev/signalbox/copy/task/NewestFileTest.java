@@ -125,6 +125,8 @@ class NewestFileTest {
           "MERGE a4 | b5 | a6 b7 | false",
           "MERGE a4 | b5 | b6 | b7 | false",
           "MERGE a4 | z5 | a6 | false",
+          "MERGE a4 | b5 | a6 z6 | true",
+          "MERGE a4 | z5 | a6 z6 | false",
           "REPLACE a5 | b4 | true",
           "REPLACE a5 | a5 | false",
           "REPLACE a4 z5 | a4 z5 | false",
@@ -185,6 +187,7 @@ class NewestFileTest {
     CopySpec replace = new CopySpec("in/", url, "t", Mode.REPLACE, List.of(), "", false);
     copies.copy(MEMORY, "", replace);
     Files.writeString(dir.resolve("in/a.csv"), "");
+    copies.format = LoadSettings.of("TIME_COLUMN=sent ALLOW_EMPTY=true");
     copies.copy(MEMORY, "", replace);
     assertThat(copies.log()).contains("has no content").doesNotContain("Created the table again");
   }

@@ -197,6 +197,18 @@ class OrdinaryFilesTest {
           k text, n int => footer=1 => k,n~a,5~b,7~~Median,6 => ['b',7] => none
           k text, n int => footer=1 => k,n~Total,0 => '] => none
           k text, n int, x int => footer=1 => k,n,x~D,5,~T,1 => ['D',5,null] => none
+          k text, v text, n text => v2 => k,v,n~1,a,5~2,b,7~TRAILER,2, => ['TRAILER','2',null] => line 4 looks like a trailer
+          k text, n int => v2 => k,n~1,5~2,7~Ende,2 => ['Ende',2] => line 4 looks like a trailer
+          k text, n int => v1 => k,n~a,5~b,7~Record count,2 => ['Record count',2] => line 4 looks like a trailer
+          k text, n int => v2 => k,n~D,5~D,7~D,9~T,3 => ['T',3] => line 5 looks like a trailer
+          k text, n int => v2 footer=0 => k,n~1,5~2,7~TRAILER,2 => ['TRAILER',2] => none
+          k text, n int => v2 => k,n~1,5~2,7~A3,9 => ['A3',9] => none
+          k text, n int => v2 => k,n~1,5~2,7~other,9 => ['other',9] => none
+          k text, n int => v2 => k,n~a,1~b,3~c,2 => ['c',2] => none
+          k text, n int => v2 => k,n~truck,5~van,7~trailer,9 => ['trailer',9] => none
+          k int, n int => v2 => k;n~1;5~2;7~k,n~3,9~4,1 => [4,1] => look like a table
+          k int, n int => v2 => id~11~12~k,n~3,9~4,1 => [4,1] => look like a table
+          k int, n int => v2 => Sales~2026~k,n~3,9~4,1 => [4,1] => none
           k text, v text => footer=1 => k,v~a,b~By Acme, Inc. => ['a','b'] => none
           """)
   void aChangedOrDroppedValueIsAWarning(

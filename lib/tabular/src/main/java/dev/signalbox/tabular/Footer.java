@@ -23,6 +23,9 @@ final class Footer implements Lines {
       Pattern.compile(
           "(?i)\\b((sub)?totals?|totale|totaal|sum|summe|gesamt\\w*|average|mean|count|rows|records|trailer)\\b");
 
+  private static final Pattern TRAILER =
+      Pattern.compile("(?i)(trailer|trl|eof|footer|(row|record)s?[ _]?count|rows|records):?");
+
   /** A line and its repetitions, because a spreadsheet can export a million empty lines. */
   private record Run(Line line, long count) {}
 
@@ -41,7 +44,8 @@ final class Footer implements Lines {
 
   private boolean afterGap;
   private long previous;
-  private boolean hasRows;
+  private long rowCount;
+  private @Nullable Line lastRow;
 
   /** The held line that is labelled as totals. */
   private @Nullable Line totals;
@@ -83,15 +87,16 @@ final class Footer implements Lines {
     int width = line.width();
     afterGap |= width == 0 || (layout.isSpreadsheet() && line.number() > previous + 1);
     previous = line.number();
-    if (width == 0 || (hasRows && afterGap && width <= header.first() + 1 && isText(line))) {
+    if (width == 0 || (rowCount > 0 && afterGap && width <= header.first() + 1 && isText(line))) {
       return false;
     }
     String label = firstText(line);
     boolean isTotals =
-        hasRows && "tTgGsS".indexOf(label.charAt(0)) >= 0 && TOTAL.matcher(label).matches();
+        rowCount > 0 && "tTgGsS".indexOf(label.charAt(0)) >= 0 && TOTAL.matcher(label).matches();
     totals = isTotals ? line : null;
     afterGap &= isTotals;
-    hasRows = true;
+    rowCount++;
+    lastRow = isTotals ? null : line;
     return !isTotals;
   }
 
@@ -131,6 +136,7 @@ final class Footer implements Lines {
 
   /** Decides about the held lines at the end of the file, and returns whether they are rows. */
   private boolean keepsEnd() throws IOException {
+    warnOfTrailer();
     Line last = totals;
     totals = null;
     if (last != null) {
@@ -163,6 +169,37 @@ final class Footer implements Lines {
                   .formatted(note.number(), filled));
     }
     return !held.isEmpty();
+  }
+
+  /** A trailer has the number of rows, after a label that is unlike the rows' first values. */
+  private void warnOfTrailer() throws IOException {
+    Line last = lastRow;
+    lastRow = null;
+    // The count may include the header and the trailer.
+    if (last == null
+        || rowCount < 2
+        || IntStream.range(2 * header.first() + 2, 2 * last.size())
+            .mapToDouble(at -> number(last, at))
+            .noneMatch(count -> count >= rowCount - 1 && count <= rowCount + 1 && count % 1 == 0)) {
+      return;
+    }
+    String label = last.stripped(header.first());
+    List<String> above =
+        layout.sample().stream()
+            .filter(row -> row.number() > header.line() && row.number() < last.number())
+            .filter(row -> row.width() > 0)
+            .map(row -> row.stripped(header.first()))
+            .toList();
+    boolean isOtherType = label.equals("T") && Set.copyOf(above).equals(Set.of("D"));
+    boolean isAmongNumbers =
+        label.matches("[\\p{L} :]+")
+            && above.stream().allMatch(text -> text.matches("[\\d.:/ -]+"));
+    if (isOtherType || isAmongNumbers || TRAILER.matcher(label).matches()) {
+      notes.add(
+          WarningCode.LOAD_FOOTER.prefix()
+              + "line %d looks like a trailer with the number of rows, and is loaded as a row. To leave it out, set \"footer: 1\" in \"load\"."
+                  .formatted(last.number()));
+    }
   }
 
   /**

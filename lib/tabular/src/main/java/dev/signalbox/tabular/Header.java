@@ -2,11 +2,13 @@ package dev.signalbox.tabular;
 
 import dev.signalbox.core.job.FileFormat;
 import dev.signalbox.core.text.Quoting;
+import dev.signalbox.core.warning.WarningCode;
 import dev.signalbox.tabular.Line.Form;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.LongSummaryStatistics;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -69,10 +71,37 @@ record Header(
           "The names are joined from lines %d and %d."
               .formatted(header.number() - 1, header.number()));
     }
+    if (!given && isTable(lines.subList(0, lone), first)) {
+      notes.add(
+          WarningCode.LOAD_HEADER.prefix()
+              + "the lines before %d look like a table of their own, and are skipped. If they are titles, set \"skip: %d\" in \"load\"."
+                  .formatted(header.number(), header.number() - 1));
+    }
     notes.addAll(nameEmpty(names));
     notes.addAll(numberRepeated(names));
     return new Header(
         names, header.number(), first, titles, !given && !isConfirmed(header, rows), notes);
+  }
+
+  /** Whether lines of one field are several numbers, or records with another delimiter. */
+  private static boolean isTable(List<Line> lone, int first) {
+    return lone.stream().filter(line -> shape(line, first) == Shape.NUMBER).count() > 1
+        || (lone.size() > 1
+            && ",;\t|".chars().anyMatch(delimiter -> haveEqualFields(lone, first, delimiter)));
+  }
+
+  private static boolean haveEqualFields(List<Line> lone, int first, int delimiter) {
+    LongSummaryStatistics counts =
+        lone.stream()
+            .mapToLong(
+                line ->
+                    line.stripped(first)
+                        .replace(", ", "")
+                        .chars()
+                        .filter(c -> c == delimiter)
+                        .count())
+            .summaryStatistics();
+    return counts.getMin() > 0 && counts.getMin() == counts.getMax();
   }
 
   private static void rejectUncertain(
