@@ -25,7 +25,7 @@ final class OldValues {
     }
 
     @Override
-    public boolean tellsWhetherJobRan() {
+    public boolean describesTasks() {
       return false;
     }
   }

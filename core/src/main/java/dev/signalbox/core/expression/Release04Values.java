@@ -23,7 +23,7 @@ public class Release04Values extends ValueRules {
   }
 
   @Override
-  public boolean tellsWhetherJobRan() {
+  public boolean describesTasks() {
     return false;
   }
 

@@ -153,8 +153,8 @@ public class ValueRules {
     return true;
   }
 
-  /** Whether a nested job has the output {@code ran}. */
-  public boolean tellsWhetherJobRan() {
+  /** Whether a nested job has the value {@code ran}, and a program {@code exit-code}. */
+  public boolean describesTasks() {
     return true;
   }
 }

@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Collects the values that a task can read. A task of a nested job reads that job's parameters, and
@@ -34,6 +35,9 @@ import java.util.stream.Collectors;
 public record Inputs(Run run, ValueRules rules) {
   private static final String ITEM = "each";
   private static final String RAN = "ran";
+
+  /** With its hyphen, it cannot be the name of an output. */
+  private static final String EXIT_CODE = ".exit-code";
 
   Resolver resolver(int task, List<Parameter> ofNestedJob) {
     return resolver(run.taskSpec(task), of(task), ofNestedJob);
@@ -84,6 +88,9 @@ public record Inputs(Run run, ValueRules rules) {
       reader.get(TaskOption.ITEM).forEach(item -> all.putText(ITEM, item));
       addOwnValues(task, all);
       reader.get(TaskOption.READS).forEach(source -> addSource(reader, source, all));
+      if (rules.describesTasks() && !reader.get(TaskOption.READS).isEmpty()) {
+        addExitCodes(reader, all);
+      }
     }
     return basic.has("run.id") || !rules.of(reader).refinesItems()
         ? all.build()
@@ -180,6 +187,28 @@ public record Inputs(Run run, ValueRules rules) {
     }
   }
 
+  private void addExitCodes(TaskSpec reader, Values.Builder all) {
+    Stream.concat(References.inProgram(reader), References.beforeStart(reader))
+        .map(Expression::path)
+        .filter(path -> ValueNames.isOutput(path) && path.endsWith(EXIT_CODE))
+        .forEach(
+            path ->
+                Optional.of(run.spec().indexOf(reader.sibling(ValueNames.taskOf(path))))
+                    .filter(source -> source >= 0)
+                    .flatMap(this::exitCode)
+                    .ifPresent(
+                        code -> all.put(path, new TypedValue(code.toString(), ValueType.NUMBER))));
+  }
+
+  /** A task whose result a retry reuses has no attempt. */
+  private Optional<Integer> exitCode(int task) {
+    return run.task(task)
+        .last()
+        .map(Attempt::exitCode)
+        .or(() -> Optional.of(0).filter(_ -> run.task(task).state() == TaskState.SUCCEEDED))
+        .filter(code -> code >= 0 && !run.taskSpec(task).standsForOthers());
+  }
+
   private Values outputsOfItem(int item) {
     Values.Builder all = outputs(item).edit();
     addWhetherRan(item, "", all);
@@ -189,7 +218,7 @@ public record Inputs(Run run, ValueRules rules) {
   /** An output of the same name wins, because older jobs may have one. */
   private void addWhetherRan(int source, String prefix, Values.Builder all) {
     TaskSpec spec = run.taskSpec(source);
-    if (rules.tellsWhetherJobRan()
+    if (rules.describesTasks()
         && spec.action() instanceof Action.NestedJob
         && !all.has(prefix + RAN)) {
       all.put(prefix + RAN, new TypedValue(Boolean.toString(hasRun(source)), ValueType.BOOLEAN));

@@ -62,6 +62,38 @@ final class LoopHazards {
         && !Upstream.satisfies(TriggerRule.ALL_SKIPPED, results);
   }
 
+  /** For an attempt: whether it reads a loop's query output that is a list only for some items. */
+  static Optional<Warning> mixedRows(Run run, int task) {
+    TaskSpec reader = run.taskSpec(task);
+    if (reader.needs().isEmpty()) {
+      return Optional.empty();
+    }
+    return Artifacts.outputsReadBy(reader).stream()
+        .filter(reference -> mixesRows(run, reader, reference))
+        .findFirst()
+        .map(
+            reference ->
+                WarningCode.LOOP_MIXED_ROWS.of(
+                    "%s has a list for some items, and a plain value for those with one row; aggregate the rows into an array"
+                        .formatted(reference)));
+  }
+
+  private static boolean mixesRows(Run run, TaskSpec reader, String reference) {
+    int loop = run.spec().indexOf(reader.sibling(ValueNames.taskOf(reference)));
+    if (loop < 0 || !Upstream.isLoop(run.taskSpec(loop))) {
+      return false;
+    }
+    String output = reference.substring(reference.lastIndexOf('.') + 1);
+    return run.spec().tasks().needs(loop).stream()
+            .takeWhile(item -> run.taskSpec(item).action() instanceof Action.Sql)
+            .flatMap(item -> run.values(item).find(output).stream())
+            .filter(value -> !value.json().equals("null"))
+            .map(value -> value.json().startsWith("["))
+            .distinct()
+            .count()
+        > 1;
+  }
+
   /** For a nested job that has repeated: an output in use that its last repetition lacks. */
   static Optional<Warning> staleOutput(Run run, int task) {
     TaskSpec spec = run.taskSpec(task);

@@ -44,6 +44,7 @@ public final class StrictRuns {
   static List<Warning> hazards(Run run, int task) {
     List<Warning> all = new ArrayList<>(PythonHazards.of(run, task));
     LoopHazards.overwritten(run, task).ifPresent(all::add);
+    LoopHazards.mixedRows(run, task).ifPresent(all::add);
     return all;
   }
 

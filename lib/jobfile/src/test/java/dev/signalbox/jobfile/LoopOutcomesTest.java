@@ -12,6 +12,8 @@ import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.run.TaskState;
 import dev.signalbox.core.run.WorkerId;
+import dev.signalbox.core.value.TypedValue;
+import dev.signalbox.core.value.Values;
 import dev.signalbox.core.warning.Warning;
 import java.util.ArrayList;
 import java.util.List;
@@ -84,6 +86,49 @@ class LoopOutcomesTest {
               .formatted(limit, keys),
           () -> finish(task -> names.contains(task.replace("f.", "")) ? 9 : 0));
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+      sql: select 1 | [1,2] 3     | ids   | true
+      sql: select 1 | [1,2] [3]   | ids   | false
+      sql: select 1 | 1 3         | ids   | false
+      sql: select 1 | [1,2] null  | ids   | false
+      sql: select 1 | [1,2] 3     | state | false
+      script: x     | [1,2] 3     | ids   | false
+      """)
+  void aQueryWithOneRowForSomeItemsWarnsItsReader(
+      String action, String results, String read, boolean warns) {
+    String[] values = results.split(" ", -1);
+    assertWarns(
+        warns,
+        "loop.mixed-rows",
+        "f: {for-each: [a, b], %s}, g: {needs: f, command: [x, '${tasks.f.%s}']}"
+            .formatted(action, read),
+        () -> {
+          for (String value : values) {
+            Values outputs = Values.NONE.with("ids", TypedValue.ofJson(value));
+            jobs.end(jobs.running().getFirst(), Outcome.exited(0).with(outputs));
+          }
+          finish(_ -> 0);
+        });
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 3, 123})
+  void aLaterTaskReadsAnExitCode(int code) {
+    jobs.submit(
+        """
+        {version: 2, tasks: {
+          a: {script: x, optional: true},
+          b: {needs: a, if: 'tasks.a.exit-code == %d', script: x},
+          c: {needs: a, if: '${tasks.a.exit-code:-1} == 1', script: x}}}"""
+            .formatted(code));
+
+    assertThat(finish(task -> task.equals("a") ? code : 0)).containsExactly("a", "b");
   }
 
   @Test
