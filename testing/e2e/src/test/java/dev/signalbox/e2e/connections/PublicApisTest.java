@@ -39,7 +39,7 @@ class PublicApisTest {
   private final String namespace = SHARED.namespace("public-apis");
 
   /** In their order. The first has no table yet. */
-  private enum Day {
+  enum Day {
     EMPTY(0),
     ONE_PAGE(2),
     FULL_PAGES(6),
