@@ -32,6 +32,12 @@ public record ReplicaRecord(Map<Fact, String> facts) {
     SOURCE,
     /** A hash of the source's URL and of the table's full name. */
     ADDRESS,
+    /** A hash of what identifies the source's table, columns, labels and views. */
+    DEFINITION,
+    /** A hash of the files that hold the source's table. */
+    FILES,
+    /** A hash of the transactions that have last altered the source's columns. */
+    COLUMN_CHANGES,
     VERIFIED,
     /** Set while the {@link Totals} differ although the values are equal. */
     FALSE_ALARM,

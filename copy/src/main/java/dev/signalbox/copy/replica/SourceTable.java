@@ -119,6 +119,19 @@ public record SourceTable(TableName name, List<TargetColumn> columns, String rel
     return alias + session.quote(column.name()) + (rounded ? " + 0e0" : "");
   }
 
+  /**
+   * Whether tables of PostgreSQL inherit from it. Its primary key does not cover their rows, except
+   * for TimescaleDB's chunks.
+   */
+  public boolean hasHeirs(Session source) throws SQLException {
+    return PostgresPipe.supports(source)
+        && !source
+            .string(
+                "select 1 from pg_catalog.pg_class c join pg_catalog.pg_inherits on inhparent = c.oid where c.oid = to_regclass(?) and relkind = 'r' and strpos(inhrelid::regclass::text, '_hyper_') = 0 limit 1",
+                source.quote(name))
+            .isEmpty();
+  }
+
   /** Whether PostgreSQL's row-level security filters the table, or a table below its view. */
   public boolean hasRowSecurity(Session source) throws SQLException {
     if (!PostgresPipe.supports(source) || source.database().inTransaction()) {

@@ -181,6 +181,7 @@ final class ReplicaPass implements AutoCloseable {
     var ownership = new Ownership(order, wanted, replica);
     Map<Fact, String> facts =
         new HashMap<>(ownership.facts(source, context.source().url(), plan.table()));
+    facts.putAll(plan.sourceVersion());
     warning = ownership.conflict(facts);
     if (warning.isPresent() && !ownership.isOwner()) {
       if (wanted.deletes()) {

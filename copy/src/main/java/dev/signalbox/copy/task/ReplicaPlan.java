@@ -11,7 +11,9 @@ import dev.signalbox.copy.replica.KeyRange;
 import dev.signalbox.copy.replica.Positions;
 import dev.signalbox.copy.replica.Positions.Position;
 import dev.signalbox.copy.replica.Replica;
+import dev.signalbox.copy.replica.ReplicaRecord.Fact;
 import dev.signalbox.copy.replica.SourceTable;
+import dev.signalbox.copy.replica.SourceVersion;
 import dev.signalbox.copy.replica.ZeroDateRows;
 import dev.signalbox.copy.table.ExactQuery;
 import dev.signalbox.copy.table.InputGuards;
@@ -34,6 +36,7 @@ import java.math.BigDecimal;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +58,7 @@ final class ReplicaPlan {
 
   private Optional<Position> next = Optional.empty();
   private @Nullable Cursor cursor;
+  private SourceVersion version = SourceVersion.NONE;
   private BigDecimal start = BigDecimal.ZERO;
 
   ReplicaPlan(
@@ -92,7 +96,8 @@ final class ReplicaPlan {
               .formatted(Quoting.quote(lacking.get())));
     }
     // Nothing else would notice a bad key in a row that is not read. SQLite's keys can be NULL.
-    if (!keys.isEmpty() && (primaryKey.isEmpty() || source.product() == Product.SQLITE)) {
+    if (!keys.isEmpty()
+        && (primaryKey.isEmpty() || source.product() == Product.SQLITE || table.hasHeirs(source))) {
       InputGuards.requireDistinctKeys(source, table.relation(), keys);
     }
   }
@@ -142,12 +147,13 @@ final class ReplicaPlan {
             "",
             "");
     next = Optional.of(now);
+    version = SourceVersion.of(source, table.name());
     String why =
         level == Thoroughness.ALL_ROWS
             ? "the replica lacks rows from before its position. If they were committed late, raise \"overlap\""
             : replica.whyStale(now);
-    if (!why.isEmpty()) {
-      logFull(why);
+    if (!why.isEmpty() || version.follows(replica)) {
+      logFull(why.isEmpty() ? "the source's table was altered or replaced" : why);
       return;
     }
     start = cursor.start(new BigDecimal(replica.position().value()), wanted.overlap());
@@ -180,6 +186,11 @@ final class ReplicaPlan {
 
   SourceTable table() {
     return table;
+  }
+
+  /** What the next run needs to notice a migration. */
+  Map<Fact, String> sourceVersion() {
+    return version.facts();
   }
 
   /** The first column of the key, if later runs will read only the changed rows. */

@@ -12,6 +12,7 @@ import dev.signalbox.copy.replica.ReplicaRecord.Fact;
 import dev.signalbox.copy.replica.SourceTable;
 import dev.signalbox.copy.replica.Totals;
 import dev.signalbox.copy.table.LoadPolicy;
+import dev.signalbox.core.dataset.ReplicaOrder;
 import dev.signalbox.core.report.ChangedTimes;
 import dev.signalbox.core.report.ReplicaFacts;
 import dev.signalbox.rows.output.TypeId;
@@ -54,9 +55,9 @@ final class ReplicaReport {
     this.facts = new HashMap<>(facts);
     this.counts = counts;
     this.changes = changes;
+    long since = replica.record().orElse(ReplicaRecord.NONE).number(Fact.SINCE);
     // A cluster that was restored from a backup has lost changes that the replica has forgotten.
-    this.recorded =
-        recorded < replica.record().orElse(ReplicaRecord.NONE).number(Fact.SINCE) ? 0 : recorded;
+    this.recorded = recorded == ReplicaOrder.AD_HOC ? since : recorded < since ? 0 : recorded;
   }
 
   /** Call this after the rows were read. */

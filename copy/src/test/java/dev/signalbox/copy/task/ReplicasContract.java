@@ -68,7 +68,8 @@ abstract class ReplicasContract {
 
   private Map<String, String> run(String keys) throws Exception {
     String text =
-        "{version: 2, datasource: s, into: {datasource: w}, replicate: {%s}}".formatted(keys);
+        "{version: 2, datasource: s, into: {datasource: w%s}, replicate: {%s}}"
+            .formatted(keys.startsWith("table: v") ? ", keys: id" : "", keys);
     JobFile.Result read =
         JobFile.parse(text.getBytes(StandardCharsets.UTF_8), new JobFile.Defaults("job", ""));
     assertThat(read).isInstanceOf(JobFile.Result.Good.class);
@@ -120,6 +121,41 @@ abstract class ReplicasContract {
     assertThat(replicate(keys)).containsEntry("missed", "0").containsEntry("rows", "1");
     copies.params = Map.of();
     assertThat(replicate(keys.replace("7d", "1ms"))).containsEntry("missed", "0");
+  }
+
+  @Test
+  void theRegisteredJobReportsTheDaysThatAnAdHocRunHasChanged() throws Exception {
+    String keys = "cursor: changed, date-column: placed";
+    replicate(keys);
+    replicate(keys);
+    ReplicaOrder registered = copies.replica;
+    source.execute("update t set price = 0, changed = 2000 where id = 3");
+    copies.replica = new ReplicaOrder("shop copy", "shop", ReplicaOrder.AD_HOC, List.of(), false);
+    replicate(keys);
+    copies.replica = registered;
+
+    assertThat(replicate(keys)).containsEntry("changed", "2026-01-04");
+  }
+
+  @Test
+  void aColumnThatIsAddedAgainAndAChangedViewAreReadInFull() throws Exception {
+    source.execute("alter table t add column tag varchar(9) default 'old'");
+    replicate("cursor: changed, overlap: 0");
+    source.execute(
+        "alter table t drop column tag", "alter table t add column tag varchar(9) default 'new'");
+    replicate("cursor: changed, overlap: 0");
+    assertEqual();
+    assertThat(replicate("cursor: changed, overlap: 0")).containsEntry("full", "false");
+
+    String view = "create view v as select id, changed, %s(name) as name from t";
+    for (String function : List.of("lower", "upper")) {
+      source.execute("drop view if exists v", view.formatted(function));
+      run("table: v, cursor: changed, overlap: 0");
+    }
+    assertThat(target.select("select name from v where id = 1"))
+        .containsExactly(Map.of("name", "N1"));
+    source.execute("drop view v", view.formatted("upper"));
+    assertThat(run("table: v, cursor: changed, overlap: 0")).containsEntry("full", "false");
   }
 
   @Test

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("slow")
@@ -67,6 +68,56 @@ class ReplicasTest {
       assertThat(replicate(keys)).containsEntry("missed", "1");
     }
 
+    @ParameterizedTest
+    @CsvSource(
+        delimiter = '|',
+        quoteCharacter = '"',
+        textBlock =
+            """
+            true  | alter type mood rename value 'ok' to 'fine'
+            true  | alter table t alter price type decimal(8,2) using price * 2
+            true  | create table n (like t including all); insert into n select id, changed, price, upper(name), placed from t; drop table t; alter table n rename to t
+            false | vacuum full t
+            false | alter table t alter name set default 'x'; create index on t (changed); analyze t
+            false | create table heir () inherits (t); insert into heir (id, changed) values (1000, 1000)
+            """)
+    void onlyAMigrationThatCanChangeValuesCausesAFullRead(String full, String migration)
+        throws Exception {
+      source.execute("alter table t add feeling mood default 'ok'", "vacuum full t");
+      replicate("cursor: changed, overlap: 0");
+      source.execute(migration);
+
+      assertThat(replicate("cursor: changed, overlap: 0")).containsEntry("full", full);
+      assertEqual();
+      assertThat(replicate("cursor: changed, overlap: 0")).containsEntry("full", "false");
+    }
+
+    @Test
+    void aNewPartitionIsNoMigrationButARewriteOfAllIs() throws Exception {
+      source.execute(
+          "alter table t rename to first",
+          "create table t (like first including all) partition by range (id)",
+          "alter table t attach partition first for values from (0) to (1000)");
+      replicate("cursor: changed, overlap: 0");
+      source.execute("create table second partition of t for values from (1000) to (2000)");
+      assertThat(replicate("cursor: changed, overlap: 0")).containsEntry("full", "false");
+
+      source.execute("alter table t alter name type varchar(20) using upper(name)");
+      replicate("cursor: changed, overlap: 0");
+
+      assertEqual();
+    }
+
+    @Test
+    void aKeyThatAnInheritingTableRepeatsIsRejected() throws Exception {
+      source.execute("create table heir () inherits (t)");
+      replicate("cursor: changed, overlap: 0");
+      source.execute("insert into heir (id, changed) values (1, 5000)");
+
+      assertThatThrownBy(() -> replicate("cursor: changed, overlap: 0"))
+          .hasMessageContaining("[1] occurs twice");
+    }
+
     @Test
     void aLateRowThatNeedsAnotherTypeMakesTheCopyReadAgain() throws Exception {
       source.execute(
@@ -85,7 +136,7 @@ class ReplicasTest {
     }
 
     @Test
-    void anInstantIsAnnouncedAsItsHourAndARenamedLabelIsFound() throws Exception {
+    void anInstantIsAnnouncedAsItsHourAndAChangedLabelIsFound() throws Exception {
       source.execute(
           "alter table t add at timestamptz default '2026-01-05 23:30+00', add feeling mood default 'ok'",
           "update t set feeling = 'b' where id = 7");
@@ -94,7 +145,8 @@ class ReplicasTest {
       source.execute(
           "alter type mood rename value 'b' to 'bad'", "update t set changed = 5000 where id = 8");
       replicate(keys.replace("1ms", "1ms, overlap: 0"));
-      source.execute("alter type mood rename value 'bad' to 'worse'");
+      assertThat(target.select("select id from t where feeling = 'bad'")).hasSize(1);
+      source.execute("update t set feeling = 'ok' where id = 7");
 
       assertThat(replicate(keys))
           .containsEntry("changed", "2026-01-05T23Z")

@@ -87,6 +87,25 @@ final class Shop {
             .formatted(day.minusDays(1), time, 1 + random.nextInt(ids)));
   }
 
+  /** Changes all amounts, but neither their cursor nor a type. Only the servers can tell. */
+  void migrate() throws SQLException {
+    if (kind == TestDatabase.POSTGRES && random.nextBoolean()) {
+      own.execute(
+          "alter table orders alter amount type decimal(%s) using amount + 1"
+              .formatted(precise ? "14,4" : "8,2"));
+    } else if (kind == TestDatabase.POSTGRES || kind == TestDatabase.MARIADB) {
+      own.execute(
+          // MariaDB records the time of a table's creation in seconds.
+          kind == TestDatabase.MARIADB
+              ? "do sleep(1); create table moved like orders"
+              : "create table moved (like orders including all)",
+          "insert into moved select * from orders",
+          "update moved set amount = amount + 1",
+          "drop table orders",
+          "alter table moved rename to orders");
+    }
+  }
+
   @SuppressWarnings("AnnotateFormatMethod") // This module does not depend on that annotation.
   private void add(String sql, Object... values) {
     statements.add(String.format(Locale.ROOT, sql, values));

@@ -97,6 +97,7 @@ class SixtyDaysTest {
       case 3 -> target.execute("drop table _signalbox_positions");
       case 4, 5, 6 -> run(shop, target); // Today's run is then a retry.
       case 7, 8, 9 -> backfill(shop, target);
+      case 10, 11 -> shop.migrate();
       default -> {}
     }
   }

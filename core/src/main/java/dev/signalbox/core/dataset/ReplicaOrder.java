@@ -28,6 +28,9 @@ public record ReplicaOrder(
     String owner, String source, long recorded, List<String> listed, boolean feedsLoop) {
   public static final String VARIABLE = "SIGNALBOX_REPLICA";
 
+  /** What an ad hoc run has recorded. It leaves its changes for the registered job to report. */
+  public static final long AD_HOC = -1;
+
   /** Below feature level 7, a replication knows nothing of its run. */
   public static final ReplicaOrder NONE = new ReplicaOrder("", "", 0, List.of(), false);
 
@@ -47,7 +50,7 @@ public record ReplicaOrder(
             .filter(text -> text.matches("[0-9]{1,18}"))
             .mapToLong(Long::parseLong)
             .findFirst()
-            .orElse(0);
+            .orElse(ReplicaFacts.dataset(spec).isEmpty() ? AD_HOC : 0);
     List<String> listed =
         spec.needs().stream()
             .map(need -> Replication.of(run.taskSpec(run.spec().indexOf(need))))
