@@ -3,6 +3,7 @@ package dev.signalbox.copy.task;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.dataset.ReplicaOrder;
+import dev.signalbox.core.dataset.ViewOrder;
 import dev.signalbox.core.dataset.query.PartStates;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Check;
@@ -16,10 +17,13 @@ import dev.signalbox.core.run.Cause;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.schedule.DataWindow;
+import dev.signalbox.core.text.JsonArray;
 import dev.signalbox.core.value.TypedValue;
 import dev.signalbox.core.value.Values;
 import dev.signalbox.rows.sql.CopySettings;
 import dev.signalbox.sql.child.TestDatabase;
+import dev.signalbox.sql.child.ViewTables;
+import dev.signalbox.sql.database.Database;
 import dev.signalbox.sql.database.RejectedException;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -72,10 +76,17 @@ class PlatformDaysTest {
           "name: margin\non: {all: [nightly]}\nwindow: 1d\ncommand: [model]\nproduces: margin",
           "name: prompt\non: {all: [warehouse.orders]}\nwindow: 1d\ncommand: [stage]\nproduces: prompt\ndataset-kind: snapshot",
           "name: bills\nschedule: {cron: '0 3 * * *', catchup: all}\nwindow: 1d\nafter: {datasets: [prompt]}\ncommand: [model]\nproduces: bills",
+          "name: whole\non: {all: [warehouse.orders], windows: false}\ncommand: [stage]\nproduces: whole\ndataset-kind: snapshot",
+          "name: sales\non: {all: [whole]}\nwindow: 1d\ncommand: [model]\nproduces: sales",
+          "name: viewed\nschedule: {cron: '0 6 * * *', catchup: all}\nwindow: 1d\ndatasource: warehouse\nsql: select * from staged\nproduces: viewed",
           "name: notes\non: {all: [warehouse.notes]}\nwindow: 1d\ncommand: [model]");
 
   /** The staging table that each of these models reads. */
-  private static final Map<String, String> STAGES = Map.of("margin", "nightly", "bills", "prompt");
+  private static final Map<String, String> STAGES =
+      Map.of("margin", "nightly", "bills", "prompt", "sales", "whole");
+
+  private static final List<String> MODELS =
+      List.of("revenue", "invoices", "monthly", "margin", "bills", "sales", "viewed");
 
   private record Stage(List<Map<String, String>> rows, Instant copiedAt) {}
 
@@ -203,7 +214,7 @@ class PlatformDaysTest {
       cluster.passUntil(cluster.now().plus(Duration.ofHours(6)), true);
       cluster.run("shop", Map.of(Replication.VERIFY_PARAMETER, "true"));
       assertThat(hidden).as(where()).isEmpty();
-      cluster.repair("shop", "revenue", "invoices", "monthly", "margin", "bills");
+      cluster.repair(Stream.concat(Stream.of("shop"), MODELS.stream()).toArray(String[]::new));
       check(true);
     }
 
@@ -275,11 +286,19 @@ class PlatformDaysTest {
                 .next();
         return Outcome.exited(0).with(Map.of(Check.COUNT_OUTPUT + 0, count));
       }
+      LocalDate yesterday = LocalDate.ofInstant(cluster.now(), ZoneOffset.UTC).minusDays(1);
       model(
           run.spec().name(),
-          DataWindow.of(run.submission().params()).orElseThrow(),
+          DataWindow.of(run.submission().params()).orElse(DataWindow.ofDay(yesterday, 0)),
           run.submission().cause() == Cause.BACKFILL);
-      return Outcome.exited(0);
+      ViewOrder views = ViewOrder.of(cluster.state, run, task).orElse(null);
+      if (views == null) {
+        return Outcome.exited(0);
+      }
+      try (Database database = copies.open(target.url)) {
+        List<String> read = ViewTables.readBy(database, ((Action.Sql) spec.action()).text(), views);
+        return Outcome.exited(0).with(Map.of(ViewOrder.OUTPUT, JsonArray.of(read)));
+      }
     }
 
     private Outcome copy(Run run, int task, CopySpec spec) throws Exception {
@@ -371,6 +390,8 @@ class PlatformDaysTest {
             .forEach(day -> model(job).put(day, model("revenue").getOrDefault(day, Set.of())));
       } else if (job.equals("notes")) {
         model(job).put(first, Set.of());
+      } else if (job.equals("viewed")) {
+        model(job).put(first, of(staged(), first));
       } else if (STAGES.containsValue(job) && !first.isBefore(FIRST)) {
         stages.put(job, new Stage(staged(), copiedAt));
       } else if (STAGES.containsKey(job) && !first.isBefore(FIRST)) {
@@ -397,7 +418,7 @@ class PlatformDaysTest {
       var states = new PartStates(cluster.state);
       LocalDate today = LocalDate.ofInstant(cluster.now(), ZoneOffset.UTC);
       for (LocalDate day : FIRST.datesUntil(today).toList()) {
-        for (String job : List.of("revenue", "invoices", "monthly", "margin", "bills")) {
+        for (String job : MODELS) {
           PartStates.Status status = states.of(job, "", DataWindow.ofDay(day, 0));
           if (all && !(job.equals("monthly") && day.getMonth() == today.getMonth())) {
             assertThat(status)
@@ -410,6 +431,11 @@ class PlatformDaysTest {
                 .isEqualTo(of(copied, day));
           }
         }
+      }
+      if (copiedAt.isAfter(start(today))) {
+        assertThat(model("sales").keySet())
+            .as("the days behind a staging table without windows; " + where())
+            .containsAll(FIRST.datesUntil(today).toList());
       }
       if (List.of(Trouble.BAD_ROW, Trouble.TABLE_AWAY, Trouble.NO_PERMISSION).contains(trouble)) {
         assertThat(model("notes"))

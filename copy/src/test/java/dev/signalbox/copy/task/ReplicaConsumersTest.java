@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.signalbox.core.dataset.ChangeDatasets;
 import dev.signalbox.core.dataset.DatasetRequest;
 import dev.signalbox.core.dataset.Hold;
+import dev.signalbox.core.dataset.ViewOrder;
 import dev.signalbox.core.dataset.query.LimitNotes;
 import dev.signalbox.core.dataset.query.PartStates;
 import dev.signalbox.core.dataset.query.RepairPlan;
@@ -155,6 +156,46 @@ class ReplicaConsumersTest {
     until(7);
     outcomes.remove("stage");
     assertThat(until(8)).containsExactly("revenue 06", "revenue 07", "stage 07");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aDayIsNotLostInAGapOfAStagingTableWithoutWindows(boolean dated) throws Exception {
+    register(
+        SHOP + "schedule: '0 0 * * *'",
+        "name: stage\non: {all: [w.orders], windows: false}\ncommand: [model]\nproduces: staged\ndataset-kind: snapshot",
+        REVENUE.replace("w.orders", "staged") + "window: 1d");
+    if (dated) {
+      changes(1, "");
+    }
+    until(3);
+    outcomes.put("stage", Outcome.exited(1));
+    until(5);
+    outcomes.remove("stage");
+
+    assertThat(until(6)).hasSize(dated ? 4 : 2).contains("revenue 05");
+    cluster.repair("revenue");
+    assertThat(ran)
+        .filteredOn(run -> dated || run.matches("revenue 0[34]"))
+        .isEqualTo(dated ? List.of() : List.of("revenue 03", "revenue 04"));
+  }
+
+  @Test
+  void aStagingTableOnAViewPassesOnChangesFromItsFirstRunOn() throws Exception {
+    String daily = "window: 1d\nschedule: '0 %d * * *'\n";
+    register(
+        SHOP + "schedule: '0 0 * * *'",
+        query("stage", daily.formatted(3) + "into: {datasource: w, table: s, mode: replace}", "v"),
+        query("behind", daily.formatted(4), "s"));
+    changes(1, "");
+    outcomes.put("stage", Outcome.exited(0).with(Map.of(ViewOrder.OUTPUT, "[\"w.orders\"]")));
+    until(2);
+    changes(2, "2026-03-01");
+    until(3);
+
+    cluster.repair("shop");
+
+    assertThat(ran).containsExactly("behind 01");
   }
 
   private static String query(String name, String keys, String table) {

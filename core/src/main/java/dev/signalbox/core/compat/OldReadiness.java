@@ -71,6 +71,11 @@ final class OldReadiness {
     }
 
     @Override
+    public boolean repairsSkippedWindows() {
+      return false;
+    }
+
+    @Override
     public boolean followsOwnWrites() {
       return false;
     }

@@ -7,6 +7,7 @@ import dev.signalbox.core.collect.ByName;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.registry.DatasetEdge;
 import dev.signalbox.core.registry.DatasetGraph;
+import dev.signalbox.core.report.ReplicaFacts;
 import dev.signalbox.core.schedule.DataWindow;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -52,6 +53,9 @@ public final class Datasets extends DatasetRecords {
   private final NavigableSet<String> incompleteOffTimes = new TreeSet<>();
   private final Map<String, Long> profileBytes = new TreeMap<>();
   private long bytes;
+
+  /** The names of the datasets whose updates say which times have changed. */
+  volatile ByName<String> dated = ByName.empty();
 
   final KeyIndexes keys = new KeyIndexes();
   final NavigableSet<DeletedDataset> deletedByAge =
@@ -222,6 +226,11 @@ public final class Datasets extends DatasetRecords {
   private void change(Dataset dataset, boolean removed) {
     Dataset before = datasets.get(dataset.name());
     datasets = replace(datasets, dataset.name(), dataset, removed);
+    boolean isDated =
+        !removed && Replicas.lastOfRun(dataset).flatMap(ReplicaFacts::changes).isPresent();
+    if (isDated != dated.has(dataset.name())) {
+      dated = dated.with(dataset.name(), isDated ? dataset.name() : null);
+    }
     if (before != null) {
       byAge.remove(before);
       bytes -= before.bytes();

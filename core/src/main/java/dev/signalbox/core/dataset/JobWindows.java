@@ -2,12 +2,13 @@ package dev.signalbox.core.dataset;
 
 import dev.signalbox.core.job.DatasetKind;
 import dev.signalbox.core.registry.DatasetCondition;
+import dev.signalbox.core.registry.JobDatasets;
 import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.schedule.DataWindow;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -115,7 +116,22 @@ public class JobWindows {
                         || window == null
                         || !ran
                         || !hold.dataset().isEmpty()))
-        || (!ran && hasData(job, key, Objects.requireNonNull(window)));
+        || (window != null && !ran && (hasData(job, key, window) || isSkipped(job, key, window)));
+  }
+
+  /** An update without a window completes all windows, but may start only the last one. */
+  private boolean isSkipped(RegisteredJob job, String key, DataWindow window) {
+    JobDatasets keys = job.schedule().datasets();
+    List<String> inputs =
+        keys.trigger().datasets().stream()
+            .filter(name -> !Completeness.isLookup(state, keys.trigger(), name))
+            .toList();
+    return state.recordingRules().repairsSkippedWindows()
+        && keys.rollup() != null
+        && inputs.stream().noneMatch(name -> isEmpty(name, key, window))
+        && inputs.stream()
+            .flatMap(name -> Completeness.coverages(state, name, key).stream())
+            .anyMatch(each -> each.wholeMs() >= window.tick().toMs());
   }
 
   /** A run with other parameters than the defaults needs a retry. */

@@ -36,6 +36,11 @@ public class RecordingRules {
     return true;
   }
 
+  /** Whether a repair runs the windows that have ended between two updates without a window. */
+  public boolean repairsSkippedWindows() {
+    return true;
+  }
+
   /** Whether a job that waits for its own previous window is outdated by a change of that. */
   public boolean followsOwnWrites() {
     return true;

@@ -42,7 +42,10 @@ public record ReportedUse(String name, int version, DatasetUse use, DatasetKind 
           report.updates().isEmpty()
               ? before.kind()
               : Collections.min(List.of(before.kind(), kind));
-      boolean first = !adds || before.use().produces().isEmpty();
+      // A task that only reads says nothing about the kind of the replicas that are kept.
+      boolean first =
+          (!adds || before.use().produces().isEmpty())
+              && !(report.updates().isEmpty() && step.state().recordingRules().knowsReplicas());
       DatasetUse kept = adds ? both : report.use().and(before.replicasIn(step.state(), run, task));
       DatasetUse use = kept.produces().size() > DatasetUse.NAMES_MAX ? report.use() : kept;
       ReportedUse after = new ReportedUse(job, version, use, first ? kind : shared);

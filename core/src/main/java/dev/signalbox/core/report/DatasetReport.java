@@ -62,6 +62,10 @@ public record DatasetReport(
     return new DatasetReport(reads, others, observations);
   }
 
+  public DatasetReport withReads(List<String> others) {
+    return new DatasetReport(others, updates, observations);
+  }
+
   public DatasetUse use() {
     return new DatasetUse(reads, updates.stream().map(Announcement::dataset).toList());
   }

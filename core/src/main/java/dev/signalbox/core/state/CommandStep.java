@@ -10,6 +10,7 @@ import dev.signalbox.core.dataset.Profile;
 import dev.signalbox.core.dataset.ReplicaTasks;
 import dev.signalbox.core.dataset.ScheduleChange;
 import dev.signalbox.core.dataset.Versions;
+import dev.signalbox.core.dataset.ViewOrder;
 import dev.signalbox.core.dataset.WithheldUpdates;
 import dev.signalbox.core.dataset.trigger.DatasetDecisions;
 import dev.signalbox.core.dataset.trigger.Deliveries;
@@ -35,6 +36,7 @@ import dev.signalbox.core.report.DatasetReport;
 import dev.signalbox.core.report.Inspection;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.AttemptState;
+import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunContext;
 import dev.signalbox.core.run.RunDetails;
@@ -244,7 +246,13 @@ final class CommandStep implements Step<State> {
       return end;
     }
     boolean knowsReplicas = state.recordingRules().knowsReplicas();
-    Inspection inspected = Inspection.of(run.taskSpec(task), end.outcome(), knowsReplicas);
+    Outcome outcome = end.outcome();
+    List<String> viewed = ViewOrder.answer(state, run, task, outcome.values()).orElse(null);
+    if (viewed != null) {
+      report = report.withReads(viewed);
+      outcome = outcome.with(outcome.values().filter(name -> !name.equals(ViewOrder.OUTPUT)));
+    }
+    Inspection inspected = Inspection.of(run.taskSpec(task), outcome, knowsReplicas);
     if (!inspected.updates().isEmpty()) {
       report = report.withUpdates(inspected.updates());
     }

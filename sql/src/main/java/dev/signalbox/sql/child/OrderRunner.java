@@ -1,8 +1,10 @@
 package dev.signalbox.sql.child;
 
+import dev.signalbox.core.dataset.ViewOrder;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Check;
 import dev.signalbox.core.job.JobOrigin;
+import dev.signalbox.core.text.JsonArray;
 import dev.signalbox.core.warning.Warning;
 import dev.signalbox.core.warning.WarningCode;
 import dev.signalbox.rows.sql.OriginWarning;
@@ -50,6 +52,7 @@ final class OrderRunner {
   private @Nullable SplitProgram program;
   private @Nullable ChainStage stage;
   private @Nullable Copy copy;
+  private @Nullable ViewOrder views;
   private List<Check> checks = List.of();
   private ModelLocation location = ModelLocation.OWN;
   private JobOrigin origin = JobOrigin.CURRENT;
@@ -93,6 +96,10 @@ final class OrderRunner {
 
   void follow(JobOrigin given) {
     origin = given;
+  }
+
+  void followViews(ViewOrder wanted) {
+    views = wanted;
   }
 
   void allowMissingTables(boolean allowed) {
@@ -277,8 +284,26 @@ final class OrderRunner {
       runner.explain(checks.get(i), count);
     }
     warnIfUncommitted(database);
+    if (views != null) {
+      reportViews(database, views);
+    }
     if (copy == null) {
       taskOutputs.write(terminal.takeWarnings());
+    }
+  }
+
+  /** The program has done its work, so a database without a catalog of views does not fail it. */
+  private void reportViews(Database database, ViewOrder wanted) {
+    try {
+      List<String> read =
+          ViewTables.readBy(database, order.sql().setup() + "\n;\n" + order.sql().text(), wanted);
+      if (!read.isEmpty()) {
+        taskOutputs.putAll(Map.of(ViewOrder.OUTPUT, JsonArray.of(read)));
+      }
+    } catch (SQLException e) {
+      terminal.line(
+          "Cannot look up views. If the program reads a replica through one, add the replica to \"reads\": "
+              + e.getMessage());
     }
   }
 

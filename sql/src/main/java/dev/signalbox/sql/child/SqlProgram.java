@@ -2,6 +2,7 @@ package dev.signalbox.sql.child;
 
 import dev.signalbox.core.access.SourceLogin;
 import dev.signalbox.core.codec.ByteReader.MalformedException;
+import dev.signalbox.core.dataset.ViewOrder;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.CopySpec;
 import dev.signalbox.core.job.Datasource;
@@ -227,6 +228,7 @@ public final class SqlProgram {
       runner.storeIn(own);
       runner.explain(CheckList.in(connection));
       runner.follow(JobOrigin.in(connection));
+      ViewOrder.in(connection).ifPresent(runner::followViews);
       runner.allowMissingTables(connection.containsKey(SqlOrder.ALLOWS_MISSING_TABLE));
       terminal.begin(Strictness.in(connection));
       // A copy task writes the query's rows to a target. Take that target only from the parent

@@ -66,6 +66,11 @@ public final class JobTables {
     return job.mapJobs(each -> new JobTables(each, dialects, largeFiles).addToOwnTasks());
   }
 
+  /** The tables that a program or a view's definition reads and does not write, in lower case. */
+  public static Stream<String> readBy(String sql, Dialect dialect) {
+    return new TableUse(dialect).scan(sql).reads();
+  }
+
   private JobSpec addToOwnTasks() {
     List<TaskSpec> tasks = job.tasks().stream().map(this::withTables).toList();
     if (tasks.equals(job.tasks())) {

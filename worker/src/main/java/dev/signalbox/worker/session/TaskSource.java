@@ -5,6 +5,7 @@ import dev.signalbox.core.access.SourceLogin;
 import dev.signalbox.core.access.TaskSecrets;
 import dev.signalbox.core.auth.PolicyCheck;
 import dev.signalbox.core.dataset.ReplicaOrder;
+import dev.signalbox.core.dataset.ViewOrder;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Bounds;
@@ -186,7 +187,8 @@ record TaskSource(Held attempt, TaskSecrets secrets) {
                   Strictness.VARIABLE,
                   KnownFiles.VARIABLE,
                   Warning.VARIABLE,
-                  ReplicaOrder.VARIABLE));
+                  ReplicaOrder.VARIABLE,
+                  ViewOrder.VARIABLE));
     }
     if (!(task().action() instanceof Action.Dbt || task().action() instanceof Action.Sync)) {
       env.remove(JobRules.VARIABLE);
@@ -217,7 +219,7 @@ record TaskSource(Held attempt, TaskSecrets secrets) {
     if (!getsUrl()) {
       return runnable.withSource(
           withCopy(
-              withChecks(withHidden(withStrictness(withOrigin(withMissingTables(login)))), task),
+              withChecks(withHidden(withOrders(withOrigin(withMissingTables(login)))), task),
               resolved,
               connections));
     }
@@ -247,11 +249,15 @@ record TaskSource(Held attempt, TaskSecrets secrets) {
         : login;
   }
 
-  private SourceLogin withStrictness(SourceLogin login) {
-    String words = attempt.environment().get(Strictness.VARIABLE);
-    return (words != null && task().action() instanceof Action.Database)
-        ? login.withOption(Strictness.VARIABLE, words)
-        : login;
+  private SourceLogin withOrders(SourceLogin login) {
+    SourceLogin all = login;
+    for (String name : List.of(Strictness.VARIABLE, ViewOrder.VARIABLE)) {
+      String value = attempt.environment().get(name);
+      if (value != null && task().action() instanceof Action.Database) {
+        all = all.withOption(name, value);
+      }
+    }
+    return all;
   }
 
   /** The supervisor masks only the log, so the SQL process must mask its results. */

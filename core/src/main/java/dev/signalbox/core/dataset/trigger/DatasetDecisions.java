@@ -65,7 +65,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DatasetDecisions {
   /** The most earlier windows for which an update of a cumulative dataset starts runs. */
-  private static final int MADE_UP_MAX = 1_000;
+  static final int MADE_UP_MAX = 1_000;
 
   private DatasetDecisions() {}
 
@@ -225,6 +225,9 @@ public final class DatasetDecisions {
       holds.progressed();
     }
     ReportedUse.record(step, run, task, report);
+    if (!report.reads().isEmpty() && step.state().recordingRules().knowsReplicas()) {
+      RunStarts.addReportedInputs(step, run.id());
+    }
   }
 
   /**

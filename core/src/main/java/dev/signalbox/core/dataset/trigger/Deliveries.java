@@ -137,7 +137,7 @@ public final class Deliveries {
     // A job that works by windows cannot run without one, as it would after a copy on demand.
     boolean needsWindow = update.window() == null && runs.coverage().last().isPresent();
     List<Pending> first =
-        entries.stream()
+        Stream.concat(skipped(state, job, update), entries.stream())
             .filter(
                 entry ->
                     entry.window() == null ? !needsWindow : !runs.coverage().covers(entry.window()))
@@ -156,6 +156,40 @@ public final class Deliveries {
               .filter(newest -> due.stream().noneMatch(newest::endsBefore));
     }
     return Stream.concat(first.stream(), again.map(update::in)).distinct().toList();
+  }
+
+  /**
+   * The job's windows that have ended since the previous update, but before the last complete one.
+   * An update without a window brings their rows too.
+   */
+  private static Stream<Pending> skipped(TriggerView state, RegisteredJob job, Pending update) {
+    JobDatasets keys = job.schedule().datasets();
+    Rollup rollup = keys.rollup();
+    if (rollup == null
+        || update.window() != null
+        || state.lineage().kindOfJob(job.name()).catchesUp()
+        || Completeness.isLookup(state, keys.trigger(), update.dataset())) {
+      return Stream.empty();
+    }
+    long number = update.updates().getFirst().number();
+    long previousMs =
+        state.datasets().get(update.dataset()).stream()
+            .flatMap(dataset -> dataset.updates().stream())
+            .filter(each -> each.number() < number)
+            .mapToLong(DatasetUpdate::timeMs)
+            .max()
+            .orElse(state.clockMs());
+    long sinceMs = Math.max(previousMs, job.versions().getFirst().timeMs());
+    return Stream.iterate(
+        lastComplete(state, rollup),
+        each -> each.tick().toMs() > sinceMs,
+        each -> DataWindow.at(rollup, each.tick().fromMs() - 1))
+        .skip(1)
+        .limit(DatasetDecisions.MADE_UP_MAX)
+        .map(update::in)
+        .toList()
+        .reversed()
+        .stream();
   }
 
   /** Skips the keys that the job no longer takes, because it may have changed since the update. */

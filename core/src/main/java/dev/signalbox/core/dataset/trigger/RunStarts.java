@@ -2,9 +2,11 @@ package dev.signalbox.core.dataset.trigger;
 
 import dev.signalbox.core.dataset.Completeness;
 import dev.signalbox.core.dataset.Dataset;
+import dev.signalbox.core.dataset.DatasetUpdate;
 import dev.signalbox.core.dataset.DatasetsChanged;
 import dev.signalbox.core.dataset.Hold;
 import dev.signalbox.core.dataset.JobWindows;
+import dev.signalbox.core.dataset.Replicas;
 import dev.signalbox.core.dataset.SameWork;
 import dev.signalbox.core.dataset.Versions;
 import dev.signalbox.core.failure.Failure;
@@ -322,6 +324,34 @@ public final class RunStarts {
       Submission next =
           RunMetadata.withInputs(run.submission(), given.with(given.key(), versions, false));
       step.emit(new RunEvent.InputsRead(run.id(), next.origin().details()));
+    }
+  }
+
+  /** Records the inputs that a run has only just reported, as they were when it was created. */
+  static void addReportedInputs(Step<? extends TriggerView> step, RunId id) {
+    TriggerView state = step.state();
+    Run run = state.run(id).orElseThrow();
+    RunInputs given = inputs(run.submission());
+    Map<String, Long> versions = new TreeMap<>(given.versions());
+    for (String name : state.lineage().inputsOf(SameWork.job(state, run))) {
+      state
+          .datasets()
+          .get(name)
+          .filter(_ -> Replicas.isDated(state, name))
+          .ifPresent(
+              dataset ->
+                  versions.putIfAbsent(
+                      name,
+                      dataset.updates().stream()
+                          .filter(update -> update.timeMs() <= run.createdMs())
+                          .mapToLong(DatasetUpdate::number)
+                          .max()
+                          .orElse(0)));
+    }
+    if (!versions.equals(given.versions())) {
+      Submission next =
+          RunMetadata.withInputs(run.submission(), given.with(given.key(), versions, false));
+      step.emit(new RunEvent.InputsRead(id, next.origin().details()));
     }
   }
 

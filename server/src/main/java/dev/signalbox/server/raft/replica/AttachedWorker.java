@@ -5,6 +5,7 @@ import dev.signalbox.core.access.TaskVariables;
 import dev.signalbox.core.auth.NamespacePolicy;
 import dev.signalbox.core.compat.FirstRelease;
 import dev.signalbox.core.dataset.ReplicaOrder;
+import dev.signalbox.core.dataset.ViewOrder;
 import dev.signalbox.core.files.FilePlan;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.JobOrigin;
@@ -222,6 +223,8 @@ public final class AttachedWorker {
         .ifPresent(all -> environment.put(KnownFiles.VARIABLE, all.encode()));
     ReplicaOrder.of(state, run, task)
         .ifPresent(order -> environment.put(ReplicaOrder.VARIABLE, order.encode()));
+    ViewOrder.of(state, run, task)
+        .ifPresent(order -> environment.put(ViewOrder.VARIABLE, order.encode()));
     Strictness strictness = StrictRuns.of(run, task);
     if (!strictness.isNone()) {
       environment.put(Strictness.VARIABLE, strictness.toString());
