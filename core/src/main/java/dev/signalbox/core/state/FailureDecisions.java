@@ -37,7 +37,9 @@ record FailureDecisions(Step<State> step) {
     if (run.submission().origin().version() > 0) {
       if (run.state() == RunState.SUCCEEDED) {
         succeeded(run, job, alerts);
-      } else if (run.state() == RunState.FAILED || hasFailedWrites(run.id().value())) {
+      } else if (run.state() == RunState.FAILED
+          || hasFailedWrites(run.id().value())
+          || Work.of(run).effects().hasTakenData()) {
         failed(run, job, alerts);
       }
       state()

@@ -7,11 +7,15 @@ import dev.signalbox.core.alert.AlertCommand;
 import dev.signalbox.core.alert.Incident;
 import dev.signalbox.core.registry.AlertEvent;
 import dev.signalbox.core.retry.RetryPlanner.Selection;
+import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Cause;
 import dev.signalbox.core.run.Origin;
+import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunMetadata;
+import dev.signalbox.core.run.StopCause;
 import dev.signalbox.core.run.Submission;
+import dev.signalbox.core.submission.RunCommand;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -116,6 +120,27 @@ class CatchingUpTest {
       runDay(day, 0, Cause.MANUAL);
       assertThat(RunMetadata.warnings(jobs.run())).hasSize(day == 10 ? 1 : 0);
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 0", "5, 1"})
+  void aCancelledRunIsUnresolvedIfItsStateHasAdvanced(String position, int unresolved) {
+    jobs.register(
+        "{version: 2, name: job, tasks: {read: {script: x, state: {at: 0}}, write: {needs: read, script: x}}}");
+    var spec = jobs.state.jobs().get("job").orElseThrow().spec();
+    var run = new Submission(spec, Map.of(), 0, 0, Cause.MANUAL, "", Origin.ofVersion(1));
+    jobs.submit(run);
+    jobs.output("read", "at", position);
+    jobs.apply(new RunCommand.CancelRun(jobs.current, StopCause.CANCEL, ""));
+    jobs.end("write", new Outcome(AttemptState.CANCELLED, -1, 0, ""));
+    Run cancelled = jobs.run();
+    jobs.submit(run);
+    jobs.succeed("read", "write");
+    assertThat(jobs.state.failures().count("job")).isEqualTo(unresolved);
+
+    jobs.retry(cancelled, spec, Selection.UNFINISHED, Map.of());
+    jobs.succeed("write");
+    assertThat(jobs.state.failures().count("job")).isZero();
   }
 
   @Test

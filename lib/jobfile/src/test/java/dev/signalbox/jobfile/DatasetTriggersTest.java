@@ -5,15 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.auth.NamespacePolicy;
 import dev.signalbox.core.auth.Quota;
+import dev.signalbox.core.dataset.query.LongUpdates;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.registry.AlertEvent;
 import dev.signalbox.core.registry.RegistryCommand;
 import dev.signalbox.core.report.Announcement;
 import dev.signalbox.core.report.DatasetReport;
 import dev.signalbox.core.run.Outcome;
+import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.schedule.BackfillOrder;
+import dev.signalbox.core.schedule.DataWindow;
 import dev.signalbox.core.schedule.ScheduleCommand;
 import dev.signalbox.core.schedule.Tick;
 import dev.signalbox.core.setting.ChangeSettings;
@@ -29,6 +32,7 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -155,6 +159,49 @@ class DatasetTriggersTest {
     IntStream.range(0, 103).forEach(_ -> data.update("a"));
     data.announce(new Announcement("b", null, Map.of("path", "a \"b\"\n")), "");
     assertThat(driver.arguments(data.oldest())).containsExactly("dataset", "3", "a \"b\"\n");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "${run.updates}, 100, false, 0",
+    "${run.updates}, 101, false, 1",
+    "${run.updates} ${run.updates_omitted}, 101, false, 0",
+    "${run.kind}, 101, false, 0",
+    "${run.updates}, 0, true, 1",
+    "${run.kind}, 0, true, 0"
+  })
+  void aRunWarnsIfItReadsUpdatesThatItLacks(
+      String text, int updates, boolean backfill, int warnings) {
+    job("c", "on: {all: [a, b]}, env: {U: '" + text + "'}");
+    IntStream.range(0, updates).forEach(_ -> data.update("a"));
+    if (backfill) {
+      List.of("a", "b").forEach(dataset -> data.update(dataset, 1));
+      data.drain();
+      var order = new BackfillOrder("", "c", "", 1, true, List.of(DatasetDriver.day(1)));
+      driver.apply(new ScheduleCommand.BeginBackfill(order));
+      driver.pass(0);
+    } else {
+      data.update("b");
+    }
+    data.oldest();
+
+    assertThat(RunMetadata.warnings(driver.run()))
+        .filteredOn(warning -> warning.code().equals("run.missing-updates"))
+        .hasSize(warnings);
+  }
+
+  @Test
+  void anUpdateWithTooManyWindowsForAJobWarns() {
+    job("c", "on: {all: a}, window: 1h");
+    LongUpdates updates = new LongUpdates(driver.state);
+    DataWindow year = DataWindow.parse("2025-01-01", "2026-01-01").orElseThrow();
+    DataWindow twoYears = DataWindow.parse("2024-01-01", "2026-01-01").orElseThrow();
+
+    assertThat(updates.warnings("a", year, _ -> true)).isEmpty();
+    assertThat(updates.warnings("a", twoYears, _ -> true))
+        .singleElement()
+        .asString()
+        .contains("c runs only", "2025-02-20T16:00:00Z");
   }
 
   @Test

@@ -9,6 +9,7 @@ import dev.signalbox.core.dataset.JobWindows;
 import dev.signalbox.core.dataset.Replicas;
 import dev.signalbox.core.dataset.SameWork;
 import dev.signalbox.core.dataset.Versions;
+import dev.signalbox.core.expression.References;
 import dev.signalbox.core.failure.Failure;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.DatasetKind;
@@ -23,6 +24,7 @@ import dev.signalbox.core.run.Cause;
 import dev.signalbox.core.run.Origin;
 import dev.signalbox.core.run.Reuse;
 import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunDetails;
 import dev.signalbox.core.run.RunEvent;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunInputs;
@@ -105,11 +107,37 @@ public final class RunStarts {
             && job.schedule().after().jobs().isEmpty())) {
       return run;
     }
+    if (state.recordingRules().warnsOfOlderData()) {
+      run = withMissingUpdates(job, run);
+    }
     boolean checked = List.of(Cause.SCHEDULE, Cause.DATASET, Cause.BACKFILL).contains(run.cause());
     List<Blocker> blockers = checked ? List.of() : blockers(state, job, run);
     return (mayWait(state, job, run) && isWorthWaiting(blockers))
         ? RunMetadata.withInputs(run, inputs(run).with(key, inputs(run).versions(), true))
         : read(state, job, run, blockers);
+  }
+
+  private static Submission withMissingUpdates(RegisteredJob job, Submission run) {
+    RunDetails.Updates updates = run.origin().details().updates();
+    boolean lacks =
+        updates == null
+            ? (run.cause() == Cause.BACKFILL && !job.schedule().datasets().trigger().isNone())
+            : (updates.omitted() > 0 && !reads(run, "run.updates_omitted"));
+    if (!lacks || !reads(run, "run.updates")) {
+      return run;
+    }
+    return RunMetadata.warned(
+        run,
+        WarningCode.RUN_MISSING_UPDATES.of(
+            updates == null
+                ? "run.updates is empty in a backfill or repair; a retry keeps a run's updates"
+                : "run.updates lacks %d of the run's updates".formatted(updates.omitted())));
+  }
+
+  private static boolean reads(Submission run, String name) {
+    return run.spec().tasks().stream()
+        .flatMap(task -> Stream.concat(References.inProgram(task), References.beforeStart(task)))
+        .anyMatch(each -> (each.path() + ".").startsWith(name + "."));
   }
 
   /** The server checks a retry, which need not have a window. */
