@@ -344,7 +344,8 @@ def diverging():
     ("stage_quietly(); sent = is_sent(); unstage(); assert sent", None),
     ("frame().to_sql('t', sqlite3.connect(HERE / 'db'), if_exists='replace'); add_frame(); crash('end')", "to_sql"),
     ("publish(); crash('end'); frame().to_sql('t', sqlite3.connect(HERE / 'db'), if_exists='replace')", None),
-    ("shutil.rmtree(HERE / 'parts', True); os.mkdir(HERE / 'parts'); write(); crash('end')", "has deleted one"),
+    ("shutil.rmtree(HERE / 'parts', True); os.mkdir(HERE / 'parts'); write(); crash('end')", "its file one is gone"),
+    ("os.system(f'mkdir -p {HERE}/parts'); (HERE / 'parts/one').unlink(True); write(); crash('end')", "has deleted one"),
 ])
 def test_a_retry_that_takes_another_course_is_right_or_says_so(project, body, expected):
     project.write(f"{COMMON}{DIVERGING}    {body}\n")

@@ -19,6 +19,10 @@ if TYPE_CHECKING:
     from typing import Any
 
 _FILES_MAX = 50
+# Each call lists the directories that are watched, so there are few, and they are small.
+_DIRECTORIES_MAX, _ENTRIES_MAX = 10, 200
+# A database deletes these itself.
+_TRANSIENT = ("-journal", "-shm", "-wal", ".lock", ".tmp", ".wal")
 _DATA = ("builtins", "collections", "numpy", "pandas", "polars", "types")
 _PLAIN = ("builtins", "datetime", "decimal", "pathlib", "uuid")
 # A global whose hash takes longer is taken for a constant after a few calls have left it alone.
@@ -32,6 +36,8 @@ _produced: dict[str, str] = {}
 """The hashes of the files that finished or reused steps have replaced, as they left them."""
 _removed: dict[str, float] = {}
 """The files that code outside steps has deleted, with the time of their last change."""
+_directories: dict[str, dict[str, str]] = {}
+"""The directories that this process has tried to create, each with its entries at that time."""
 _unchanged: dict[tuple[object, str], int] = {}
 
 
@@ -48,6 +54,9 @@ def _observe(event: str, arguments: tuple[Any, ...]) -> None:
         path = os.path.abspath(os.fsdecode(arguments[0]))
         _digest.temporary.setdefault(os.path.dirname(path), set()).add(os.path.basename(path))
         path, replaces = arguments[0], False
+    elif event == "os.mkdir":
+        _watch(os.path.abspath(os.fsdecode(arguments[0])))
+        return
     else:
         if event in ("os.remove", "shutil.rmtree") and not _written.get():
             _note_removal(os.path.abspath(os.fsdecode(arguments[0])))
@@ -58,6 +67,25 @@ def _observe(event: str, arguments: tuple[Any, ...]) -> None:
         _produced.pop(path, None)
     for each in _written.get():
         each.add(path)
+
+
+def _watch(directory: str) -> None:
+    """What a subprocess or a native library writes can be seen only in a directory's listing."""
+    is_seen = (directory + os.sep).startswith(_digest.HOME + os.sep) or directory in _directories
+    is_shared = directory in ("/tmp", "/var/tmp", os.environ.get("TMPDIR"))
+    is_skipped = _digest.temporary_root(directory) or "__pycache__" in directory
+    if not (is_seen or is_shared or is_skipped):
+        _directories[directory] = _variables.listing(directory)
+        for each in list(_directories)[:-_DIRECTORIES_MAX]:
+            _directories.pop(each, None)
+
+
+def _listings() -> dict[str, dict[str, str]]:
+    small = [x for x, then in list(_directories.items()) if len(then) <= _ENTRIES_MAX]
+    found = {each: _variables.listing(each) for each in small}
+    # A large one stays known, so that it is not listed again.
+    _directories.update((x, now) for x, now in found.items() if len(now) > _ENTRIES_MAX)
+    return found
 
 
 def _note_removal(path: str) -> None:
@@ -182,6 +210,7 @@ class Effects:
         self._context, self._modules = _context_values(function), len(sys.modules)
         self._directory, self._decimals = os.getcwd(), _variables.decimals()
         self._entries = _variables.listing(_digest.HOME)
+        self._listings = _listings()
         self._paths: set[str] = set()
         self._caches = Caches(_held(function))
         self._token = _written.set((*_written.get(), self._paths))
@@ -262,6 +291,11 @@ class Effects:
             is_own = "__pycache__" not in path and path != os.environ.get("SIGNALBOX_VALUES")
             if path not in found and is_own and _size(path) >= 0:
                 found[path] = _size(path)
+        for directory, entries in _listings().items():
+            then = self._listings.get(directory, _directories.get(directory, entries))
+            changed = (x for x, state in entries.items() if state != then.get(x))
+            # Only its existence counts, because it may be a database that others change too.
+            found.update((x, 0) for x in changed if x not in found and not x.endswith(_TRANSIENT))
         for path in found.keys() & _logs(found) - paths:
             del found[path]
         for path in [x for x in found if _digest.temporary_root(x)]:

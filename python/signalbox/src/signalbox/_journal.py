@@ -9,7 +9,7 @@ from __future__ import annotations
 import _thread
 import os
 
-from signalbox import checkpoint
+from signalbox import _recorded, checkpoint
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -41,8 +41,12 @@ class Journal:
         )
         self.reused = 0
         self.last_reused: Any = None
-        self.seen: set[str] = set()
-        """The steps that this attempt has called."""
+        self.seen: dict[str, Any] = {}
+        """The steps that this attempt has called, in order. Each has its last call, if reused."""
+        self.empty: dict[int, tuple[object, str]] = {}
+        """This attempt's empty results by their id, each with the key of its call."""
+        self.retried: set[str] = set()
+        """The calls for which this attempt has reused what it took for a failed call's new try."""
         self.recovered = ""
         """The first step so far that has succeeded after failing in an earlier attempt."""
         self.failed_at = float("inf")
@@ -64,7 +68,12 @@ class Journal:
         self.last: Record | None = max(done, key=lambda x: x["times"][1], default=None)
         """The call that the earlier attempts finished last. Its result may have led to their end."""
         self._versions: dict[str, set[str]] = {}
-        for record in self._records.values():
+        self._latest: dict[str, str] = {}
+        self.suspects: set[str] = set()
+        """The keys of the calls whose empty result has gone to a call that then failed."""
+        for key, record in sorted(self._records.items(), key=lambda x: x[1].get("times", [])):
+            self._latest[record["name"].partition(".")[0]] = key
+            self.suspects.update(record.get("got", ()))
             for path, digest in record.get("produced", {}).items():
                 self._versions.setdefault(path, set()).add(digest)
         self._clean_ups = [x["name"] for x in self._records.values() if x.get("may_undo")]
@@ -125,6 +134,20 @@ class Journal:
             self._taken.discard(key)
             self._given_back[key] = context
             self._names[call] = min(self._names[call], int(number))
+
+    def is_new_try(self, key: str) -> bool:
+        return key in self._given_back
+
+    def note_result(self, key: str, result: object) -> None:
+        # All zeros are one object, so only the last call's can be traced.
+        self.empty.pop(id(0), None)
+        if _recorded.is_empty(result):
+            self.empty[id(result)] = result, key
+
+    def ahead(self, step: str) -> Record | None:
+        """The step's last call in earlier attempts, if this attempt has not got that far."""
+        key = self._latest.get(step, "")
+        return None if key in self._taken else self._records.get(key)
 
     def has_versions(self, path: str) -> bool:
         """Whether calls of earlier attempts have given this file different contents."""

@@ -86,3 +86,21 @@ def load(data: bytes, arguments: Mapping[str, object]) -> Any:
             return parts[position]
 
     return Reader(io.BytesIO(data)).load()
+
+
+def is_empty(result: Any) -> bool:
+    has_rows = type(result) in (list, dict, set, tuple) or type(result).__name__ == "DataFrame"
+    is_zero = type(result) is int and not result
+    return is_zero or (has_rows and hasattr(result, "__len__") and not len(result))
+
+
+def is_failure(result: object) -> bool:
+    """Whether a step reports a failure as its result, instead of raising it."""
+    fields = result if isinstance(result, dict) else getattr(result, "__dict__", {})
+    codes = [fields.get(name) for name in ("returncode", "status_code")]
+    return (
+        result is False
+        or any(fields.get(name) is False for name in ("ok", "success"))
+        or (type(codes[0]) is int and codes[0] != 0)
+        or (type(codes[1]) is int and codes[1] >= 400)
+    )

@@ -61,6 +61,7 @@ class Call:
         self.given = _recorded.items(
             [*options.args, *args, *kwargs.values(), *options.variables().values()]
         )
+        self.passed = [*args, *kwargs.values()]
         self.handled = None if self.parent else sys.exc_info()[1]
         """The exception in whose `except` or `finally` block the call is made."""
         _deletions_in_steps.update(str(each) for each in self.given if _is_deletion(each))
@@ -71,7 +72,7 @@ class Call:
         self.started = time.time()
         # The other items of a loop do not depend on the one that has failed.
         self.follows = "" if options.name in self.journal.seen else self.journal.recovered
-        self.journal.seen.add(options.name)
+        self.journal.seen[options.name] = None
         self.outputs: list[bytes] = []
         self.held: list[tuple[Any, str]] = []
 
@@ -90,8 +91,11 @@ class Call:
             problem = "it has returned False, and the flow has then raised an exception"
         elif record is self.journal.last and record.get("is_false") == "bare":
             problem = "it has returned False just before the failure, so it may check for done work"
-        elif record is self.journal.last and record.get("is_empty") and self.journal.has_refused():
-            problem = "it has returned nothing, and the flow has then raised an exception"
+        elif record.get("is_empty") and (
+            self.key in self.journal.suspects
+            or (record is self.journal.last and self.journal.has_refused())
+        ):
+            problem = "it has returned nothing, and the code that got this has raised an exception"
         if not problem:
             try:
                 data = binascii.a2b_base64(self.journal.result(self.key, record))
@@ -107,10 +111,8 @@ class Call:
                     if record.get("outputs"):
                         _write_outputs(record["outputs"].encode())
                     _step_log.report(self.name, "REUSED", self.started)
-                    self.journal.reused += 1
-                    self.journal.last_reused = self
                     self._warn_of_reuse(record)
-                    self.journal.note_recovery(self.options.name, record)
+                    self._note_reuse(record, result)
                     return [result]
                 problem = f"its file {os.path.basename(lost)} is gone or has changed"
         _warn(
@@ -119,6 +121,18 @@ class Call:
             " reused, so it must not undo their work",
         )
         return []
+
+    def _note_reuse(self, record: dict[str, Any], result: object) -> None:
+        journal, name = self.journal, self.options.name
+        journal.reused += 1
+        journal.last_reused = self
+        journal.note_recovery(name, record)
+        journal.note_result(self.key, result)
+        if record.get("retried"):
+            journal.retried.add(self.key.partition(".")[0])
+        # Such a result does not hold the call's work, so that is somewhere else.
+        if self.options.undoes is not False and (result is None or type(result) in (int, str)):
+            journal.seen[name] = self, result
 
     def _overwritten(self, produced: dict[str, str]) -> str:
         """Names a file of this call that has the content of another call."""
@@ -175,6 +189,38 @@ class Call:
                 f" attempt, and {last.options.name}, which deletes rows, is reused; make them one step",
             )
 
+    def _may_miss(self, reused: Any, result: object) -> bool:
+        """Whether a later call may have replaced the work that a reused one left for this one."""
+        later, own = self.journal.ahead(reused.options.name), reused.record["result"]
+        if not later or result is None:
+            return bool(later)
+        if isinstance(result, str):
+            # Names that differ keep the calls' work apart.
+            return bool(later.get("result", own) == own)
+        # A number that this call does not get, but that is about the same item, counts rows.
+        is_same_item = {*reused.digests.values()} <= {*self.digests.values()}
+        return is_same_item and id(result) not in map(id, self.passed)
+
+    def _warn_of_gap(self) -> None:
+        """An earlier attempt has continued past this call, so it now runs after later ones."""
+        name = self.options.name
+        if self.key.partition(".")[0] in self.journal.retried:
+            _warn(
+                "step.other-calls",
+                f"the step {name} has failed in an earlier attempt, and its next call had the same"
+                " arguments. If that was for another item, one item is lost and another is"
+                " repeated; pass the item as an argument",
+            )
+        seen = list(self.journal.seen.items())
+        for other, reused in seen[: [each for each, _ in seen].index(name)]:
+            if reused and self._may_miss(*reused):
+                _warn(
+                    "step.after-clean-up",
+                    f"the step {name} follows a reused call of {other}, whose work a later call of"
+                    f" {other} may have replaced; make them one step, or set undoes=False on"
+                    f" {other} if its calls leave each other's work alone",
+                )
+
     def __enter__(self) -> None:
         if self.handled and self.options.undoes:
             self.journal.clear()
@@ -183,6 +229,8 @@ class Call:
         self.journal.is_undone |= bool(self.options.undoes) and self.journal.has_failed_call
         _ran.add(self.options.name)
         self._warn_of_reset()
+        if self.journal.reused and not self.options.always:
+            self._warn_of_gap()
         _step_log.report(self.name, "RUNNING", self.started)
         self.effects = _effects.Effects(self.options.inner, self.options.ignore)
         self.tokens: tuple[Any, ...] = (
@@ -202,7 +250,8 @@ class Call:
             # asyncio cancels a call that has timed out.
             may_be_caught = isinstance(error, Exception) or type(error).__name__ == "CancelledError"
             if may_be_caught and not (self.record and "result" in self.record):
-                self._add({"raised": True, "failing": True, "times": self._times()}, [])
+                got = [x[1] for x in map(self.journal.empty.get, map(id, self.passed)) if x]
+                self._add({"raised": True, "failing": True, "times": self._times(), "got": got}, [])
             self.journal.give_back(self.key, self._context())
             self._report("FAILED", f"{type(error).__name__}: {error}")
 
@@ -215,7 +264,7 @@ class Call:
         masks = _masks(result) if self.options.secret else []
         _secrets.update(masks)
         change = "it always runs" if self.options.always else self._change()
-        record = {"problem": change} if change else self._record(result)
+        record: dict[str, Any] = {"problem": change} if change else self._record(result)
         if self.parent and self.options.always:
             self.parent.inner_problem = f"it calls {self.options.name}, which always runs"
         elif self.parent and change:
@@ -229,9 +278,12 @@ class Call:
         if masks and len(json.dumps([masks, record])) > _SECRET_BYTES_MAX:
             record = {"problem": "its result has a secret, and is too large to be encrypted"}
         earlier = self.record or {}
-        if (earlier.get("raised") or earlier.get("is_false")) and not _is_failure(result):
+        if (earlier.get("raised") or earlier.get("is_false")) and not _recorded.is_failure(result):
             record["failed_at"] = earlier["times"][1]
+        if self.journal.is_new_try(self.key):
+            record["retried"] = True
         self._add(record | {"due": self._is_due()}, masks)
+        self.journal.note_result(self.key, result)
         self.journal.note_recovery(self.options.name, record)
         problem = "" if self.options.always else record.get("problem", "")
         self._report("SUCCEEDED", problem and f"not recorded, because {problem}")
@@ -283,20 +335,15 @@ class Call:
         if self.globals:
             record["globals"] = self.globals
         record["times"] = self._times()
-        if _is_empty(result):
+        if _recorded.is_empty(result):
             record["is_empty"] = True
-        if _is_failure(result):
+        if _recorded.is_failure(result):
             self.journal.has_failed_call = True
             # False may be ordinary data, unlike the other forms.
             record["is_false"] = "bare" if result is False else True
         if self.outputs:
             record["outputs"] = b"".join(self.outputs).decode()
         return record
-
-
-def _is_empty(result: Any) -> bool:
-    has_rows = type(result) in (list, dict, set, tuple) or type(result).__name__ == "DataFrame"
-    return has_rows and hasattr(result, "__len__") and not len(result)
 
 
 def _is_refusal(error: BaseException) -> bool:
@@ -310,18 +357,6 @@ def _is_refusal(error: BaseException) -> bool:
         trace
         and _variables.is_own(sys.modules.get(trace.tb_frame.f_globals.get("__name__", "")))
         and dis.opname[trace.tb_frame.f_code.co_code[trace.tb_lasti]] == "RAISE_VARARGS"
-    )
-
-
-def _is_failure(result: object) -> bool:
-    """Whether a step reports a failure as its result, instead of raising it."""
-    fields = result if isinstance(result, dict) else getattr(result, "__dict__", {})
-    codes = [fields.get(name) for name in ("returncode", "status_code")]
-    return (
-        result is False
-        or any(fields.get(name) is False for name in ("ok", "success"))
-        or (type(codes[0]) is int and codes[0] != 0)
-        or (type(codes[1]) is int and codes[1] >= 400)
     )
 
 
