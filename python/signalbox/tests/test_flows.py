@@ -7,7 +7,7 @@ import json
 import pytest
 from projects import Project
 
-from signalbox import allow_failure, as_completed, flow, step, wait
+from signalbox import allow_failure, as_completed, flow, job, step, task, wait
 
 PARAMETERS = """
 import os
@@ -289,6 +289,8 @@ def export(shops): print("shops", shops)
 def select(filters): print("filters", "all" if filters is None else filters)
 @task
 def count(items): print("items", len(items))
+@task
+def load(table: str): print("table", table)
 
 @job(version=2)
 def main(shops: list[str] | None = None, where: dict | None = None, extra: list[str] | None = None):
@@ -297,6 +299,16 @@ def main(shops: list[str] | None = None, where: dict | None = None, extra: list[
     export(shops)
     select(where)
     count(extra)
+
+@job(version=2)
+def mixed(tables: list[str] | None = None, where: dict | None = None):
+    select(tables), select(where)
+    if tables is not None:
+        export(tables)
+    count(tables), count(where), load.map(tables)
+    for each in tables:
+        load(each)
+    task.command(["echo", f"tables {tables}"])
 """
 
 
@@ -308,5 +320,60 @@ def test_an_omitted_collection_is_none_if_the_job_asks_for_that_and_otherwise_em
         ([], ["shops ['north']", "filters all", "items 0"]),
         (["--param=shops=[]", "--param=where={}"], ["shops []", "filters {}"]),
     ]:
-        ended = project.cli("run", "jobs.py", *given)
+        ended = project.cli("run", "jobs.py:main", *given)
         assert all(each in ended.stdout for each in expected), ended.stdout + ended.stderr
+
+
+def test_an_omitted_collection_stays_empty_for_the_uses_that_do_not_ask_for_none(tmp_path, server):
+    project = Project(tmp_path, server)
+    project.write("jobs.py", OMITTED)
+    ended = project.cli("run", "jobs.py:mixed")
+
+    assert ended.returncode == 0, ended.stdout + ended.stderr
+    assert [ended.stdout.count(x) for x in ("filters all", "items 0", "tables []", "shops")] == [2, 2, 1, 0]
+
+
+@task
+def is_omitted(shops): return shops is None
+@task
+def as_given(shops): assert type(shops) is list
+
+
+@job(version=1)
+def in_version_1(shops: tuple[str, ...] | None = None):
+    is_omitted(shops), as_given(shops)
+
+
+@pytest.mark.parametrize("params", [{}, {"shops": ["north"]}])
+def test_in_version_1_such_a_collection_stays_plain_json(params):
+    in_version_1.test(params)
+
+
+SETS = """
+from signalbox import job, task
+
+@task
+def names(): return [f"name{n % 20}" for n in range(30)]
+@task
+def unique(): return {f"name{n}" for n in range(20)}
+@task
+def upper(items): return [each.upper() for each in items]
+@task
+def one(item): return item.upper()
+@task(env={"OMP_NUM_THREADS": "1"})  # It starts cold, as it may on another worker.
+def compare(items, found): assert [each.upper() for each in items] == found
+
+@job(version=2)
+def main():
+    listed, returned = list(set(names())), unique()
+    compare(listed, upper(listed))
+    compare(returned, one.map(returned))
+"""
+
+
+def test_a_set_has_one_order_in_all_tasks(tmp_path, server):
+    project = Project(tmp_path, server)
+    project.write("jobs.py", SETS)
+    ended = project.cli("run", "jobs.py")
+
+    assert ended.returncode == 0, ended.stdout + ended.stderr

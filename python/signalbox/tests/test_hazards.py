@@ -146,6 +146,18 @@ def test_a_run_has_the_codes(tmp_path, server):
     assert codes_of_run(project, "run", "flows.py") == ("SUCCEEDED", {WORK, CHANGE, VARIABLE, FILE, ARGUMENT})
 
 
+@pytest.mark.parametrize(("first", "second", "codes"), [
+    # To the second task, a deleted directory looks like one on another machine.
+    ("os.rmdir(made := tempfile.mkdtemp()); return {'in': made}", "glob.glob(value['in'] + '/*')", {FILE}),
+    ("return tempfile.mkdtemp()", "os.rmdir(value)", set()),
+    ("return tempfile.mktemp()", "open(value, 'w').close()", set()),
+])
+def test_a_temporary_path_that_a_task_lacks_has_a_warning(tmp_path, server, first, second, codes):
+    write(tmp_path / "project", "import tempfile; " + first, second, "second(first())")
+
+    assert codes_of_run(Project(tmp_path / "project", server), "run", "flows.py") == ("SUCCEEDED", codes)
+
+
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("case", [each for each in CASES if not each[3]])
 def test_a_correct_run_has_none(tmp_path, server, case):

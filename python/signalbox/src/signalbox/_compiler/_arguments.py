@@ -16,7 +16,7 @@ from signalbox._runtime._expressions import CALL, COMPUTED
 from signalbox._runtime._typed import tagged
 
 from . import _references
-from ._references import Value, inside
+from ._references import Value, inside, is_list
 
 if TYPE_CHECKING:
     from ._graph import Tracer
@@ -124,6 +124,8 @@ class Arguments(_typed.Encoder):
         def special(each: Any) -> Any:
             if not isinstance(each, Value):
                 raise _typed.UnsupportedError(f"the type {type(each).__name__} is not supported")
+            if each._nullable is not None:
+                return tagged("or", special(each._nullable), [] if is_list(each._hint) else {})
             if _is_result(each) or not self.tracer.has_reference(each):
                 return self.encode(each)
             text = self.tracer.constant(each)

@@ -209,6 +209,7 @@ class Tracer(Notation):
         self._check_globals(_exchange.undecorated(task))
         names = _maps.mapped_arguments(task.function, arguments) if mapped else []
         lists = {name: arguments[name] for name in names}
+        arguments = _parameters.nullable(task, arguments)
         keys = {"python": self.locate(task), **task.keys}
         if _sources.enclosing(task.function):
             arguments = _sources.local_arguments(task.function, arguments)
@@ -290,6 +291,7 @@ class Tracer(Notation):
         """Compiles a call of another job to a nested run. Version 2 inlines it if possible."""
         params = _maps.bind(job.function, args, kwargs, partial=True)
         if self.version == 1 or {"hooks", "assets", "tasks", "params"} & set(job.keys):
+            params = _parameters.nullable(job, params)
             keys = {"job": job.name, **({"params": params} if params else {})}
             result = self.define(job.name, keys)
             result._operands[0].called = job

@@ -17,7 +17,7 @@ from signalbox._flow import Job, JobError, Task
 from signalbox._runtime import _exchange
 
 from . import _sources
-from ._references import Value, has_fields, hints, is_list, is_union, item_type
+from ._references import Value, has_fields, hints, is_list, is_union, item_type, or_none
 
 TIMES = ("tick", "window_start", "window_end", "window_date")
 TYPES: dict[object, str] = {
@@ -63,16 +63,37 @@ def of(tracer: Any, function: Any, is_flow: bool) -> tuple[dict[str, Any], ...]:
                 default is None
                 and isinstance(own, dict)
                 and own.get("type") in ("list", "object")
-                and (is_flow or _is_compared_with_none(function, name, set()))
+                and (is_flow or is_compared_with_none(function, name, set()))
             ):
                 declared[name] = {**own, "nullable": True, "default": "null"}
                 del declared[name]["required"]
+                if not is_flow:
+                    references[name] = _or_empty(references[name], own["type"])
         if default is None:
             tracer.optional.add(f"${{params.{name}}}")
     return declared, references, settings
 
 
-def _is_compared_with_none(function: Any, name: str, seen: set[object]) -> bool:
+def _or_empty(param: Value, declared_type: str) -> Value:
+    """An omitted collection is None only for code that tests for that. Elsewhere it is empty."""
+    members = typing.get_args(param._hint) if is_union(param._hint) else ()
+    hint = next((each for each in members if each is not type(None)), param._hint)
+    kind = typing.get_origin(hint) or hint
+    is_exact = kind in (tuple, set, frozenset) or hasattr(kind, "__dataclass_fields__")
+    empty: object = [] if declared_type == "list" else {}
+    empty = Value("call", kind, (), {}) if is_exact or hasattr(kind, "model_fields") else empty
+    found = Value("or", param, empty, hint=param._hint)
+    found._nullable = param
+    return found
+
+
+def nullable(function: Any, arguments: dict[str, Any]) -> dict[str, Any]:
+    """The arguments of a call, with None for an omitted collection that the function tests."""
+    found = {x: or_none(each) for x, each in arguments.items() if or_none(each) is not each}
+    return arguments | {x: found[x] for x in found if is_compared_with_none(function, x, set())}
+
+
+def is_compared_with_none(function: Any, name: str, seen: set[object]) -> bool:
     """Whether the function, or one to which it passes this argument, tests it for None."""
     function = _exchange.undecorated(function)
     if not inspect.isfunction(function) or (function, name) in seen:
@@ -96,7 +117,7 @@ def _is_compared_with_none(function: Any, name: str, seen: set[object]) -> bool:
                 *((each.arg, each.value) for each in node.keywords),
             ]
             inner = (key for key, value in passed if key and ast.unparse(value) == name)
-            if any(_is_compared_with_none(called, key, seen) for key in inner):
+            if any(is_compared_with_none(called, key, seen) for key in inner):
                 return True
     return False
 

@@ -149,6 +149,8 @@ class Value:
     """Whether the value is a generator expression that calls tasks."""
     _iterator: list[Any] | None = None
     """For an iterator: [the loop that created it] until it is consumed, and then []."""
+    _nullable: Value | None = None
+    """For a parameter that is empty if omitted: the same parameter, but None if omitted."""
 
     def __init__(
         self,
@@ -335,8 +337,13 @@ def unpack(value: Value, count: int) -> list[Value]:
     ]
 
 
+def or_none(value: Any) -> Any:
+    return value._nullable if isinstance(value, Value) and value._nullable is not None else value
+
+
 def operation(function: Callable[..., Any], *operands: Any) -> Value:
     if function in COMPARISONS:
+        operands = tuple(map(or_none, operands)) if operands[-1] is None else operands
         return Value("call", function, operands, {}, hint=bool)
     first, last = operands[0], operands[-1]
     is_day = isinstance(first, Value) and first._tag == "param" and first._hint is dt.date

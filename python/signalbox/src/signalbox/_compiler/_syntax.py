@@ -109,6 +109,7 @@ def _compare(name: str, left: Any, right: Any) -> Any:
     if name == "Is":
         return _is(left, right) if isinstance(left, Value) else _is(right, left)
     function = operator.contains if name == "In" else getattr(operator, _OPERATORS[name])
+    left = _references.or_none(left) if right is None else left
     operands = (right, left) if name == "In" else (left, right)
     by_key = name == "In" and isinstance(right, (Mapping, set, frozenset))
     if by_key and inside(left):
@@ -121,6 +122,7 @@ def _compare(name: str, left: Any, right: Any) -> Any:
 def _is(value: Any, other: Any) -> Any:
     if not isinstance(value, Value) or value is other:
         return value is other
+    value = _references.or_none(value)
     if other is None and _calls.is_never_none(value):
         return False
     if other is None or isinstance(other, (bool, enum.Enum)):

@@ -195,11 +195,16 @@ def of(
         patterns = files.patterns("")
         return {ARTIFACTS: _json(patterns)} if patterns else {}
     unpacks = str(hint).lower().removeprefix("typing.").startswith("tuple[")
-    return _Writer(files, lists, call, decorated).outputs(result, unpacks)
+    writer = _Writer(files, lists, call, decorated)
+    writer.is_expression = getattr(function, "__name__", "") == "_evaluate"
+    return writer.outputs(result, unpacks)
 
 
 class _Writer:
     """Writes the result of one call."""
+
+    is_expression = False
+    """Whether other tasks evaluate the result too, instead of reading it."""
 
     def __init__(
         self, files: Files, lists: Iterable[str], call: Mapping[str, Any], whole: bool
@@ -363,6 +368,11 @@ class _Writer:
         ):
             # Defers the error to the task that maps over this result, since it may be skipped.
             return [_typed.tagged("error", f"cannot map over a {type(result).__name__}")]
+        is_set = type(result) in (set, frozenset) and self.strict and not self.is_expression
+        if is_set and any(type(each) is not int for each in result):
+            # Gives the loop the order that the set has in the tasks that read it.
+            as_read = sorted(result, key=lambda each: json.dumps(self.encoder.encode(each)))
+            result = set(as_read)
         items = [self.encoder.encode(each) for each in result]
         bytes_max = min(_OUTPUT_BYTES_MAX, _LIST_BYTES_MAX // max(1, len(items)))
         return [self._item(each, bytes_max) for each in items]

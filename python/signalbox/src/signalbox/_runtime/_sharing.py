@@ -8,6 +8,7 @@ import os
 from . import _variables
 from ._exchange import RESULTS, undecorated, warn
 from ._outputs import ARTIFACTS
+from ._typed import TAG
 from ._variables import ENVIRON
 
 TYPE_CHECKING = False
@@ -105,6 +106,27 @@ class Watch:
                     ' directory and does not see that; return its Path, or list it in "artifacts"',
                 )
                 return
+
+
+def missing_paths(params: Mapping[str, list[str]], call: Mapping[str, Any]) -> list[str]:
+    """The temporary files and directories that other tasks' results name, but that are not here."""
+    nodes = (each[TAG] for each in call.get("nodes", ()))
+    results = "".join(params[x[1]][-1] for x in nodes if x[0] in ("result", "each", "item"))
+    found: list[str] = []
+    for root in {"/tmp", "/var/tmp", os.environ.get("TMPDIR", "").rstrip("/") or "/tmp"}:
+        names = {x.partition('"')[0].partition("/")[0] for x in results.split(f'"{root}/')[1:]}
+        found += (f"{root}/{each}" for each in names if "\\" not in each)
+    return [each for each in sorted(found) if not os.path.lexists(each)]
+
+
+def check_paths(missing: list[str]) -> None:
+    """Warns of a path that the task has not created either."""
+    for path in [each for each in missing if not os.path.lexists(each)][:1]:
+        warn(
+            "python.shared-file",
+            f"an earlier task has returned {path}, which does not exist on this machine; write it"
+            " in the working directory, and return its Path",
+        )
 
 
 def matches(name: str, patterns: Iterable[str]) -> bool:

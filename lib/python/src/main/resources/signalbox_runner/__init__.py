@@ -55,6 +55,9 @@ def main(
         from . import environment
 
         python = environment.activate(options) or sys.executable
+        if kind == "python":
+            # Each task evaluates an expression such as list(set(names)) itself, and all must agree.
+            os.environ.setdefault("PYTHONHASHSEED", "1")
         if "SIGNALBOX_WARM_VARIABLES" in os.environ:
             from . import warm
 

@@ -43,7 +43,9 @@ def run(options: Options, params: Params) -> None:
             is_shared = type(function).__name__ == "Task"
             own = home if "artifacts" in options else None
             sharing = _sharing.Watch(function, None, own) if is_shared else None
+            missing = _sharing.missing_paths(params, settings)
             result = _finished(function, _call(function, arguments))
+            _sharing.check_paths(missing)
             watch.ended()
             lists = options.get("lists", "").split(",")
             outputs = _outputs.of(function, result, files, lists, settings | {"origin": origin})
