@@ -83,7 +83,7 @@ public enum WarningCode {
   PYTHON_NOT_INSTALLED("python.not-installed", "the requirements are installed, but the project itself could not be", "correct the project's build, as the message says"),
   PYTHON_OTHER_INDEX("python.other-index", "uv has installed from another index than `PIP_INDEX_URL`", "give uv's variable the same index, or unset one of them"),
   PYTHON_PASSED_AS_PATH("python.passed-as-path", "a function's text is too long for an output, so tasks that are not Python functions get a file's path", "read that JSON file, or write the text to a file in `artifacts`"),
-  PYTHON_SHARED_FILE("python.shared-file", "a Python task has written a file in its own directory that another task names", "return its `Path`, or list it in `artifacts`"),
+  PYTHON_SHARED_FILE("python.shared-file", "a Python task has written a file in its own or a temporary directory that another task names", "return its `Path`, or list it in `artifacts`"),
   PYTHON_SHARED_VARIABLE("python.shared-variable", "a Python task has changed a global or environment variable that another task reads", "return the value, or use [steps](../guides/steps.md)"),
   PYTHON_UNMAPPED_LIST("python.unmapped-list", "each call of a `map` gets a whole list, because no annotation says whether to map over it", "annotate the result as a list, or the parameter as one"),
   RELEASE_CHANGED_RESULT("release.changed-result", "an earlier release would have given the job another result", "check the result, and set [`rules`](../operations/upgrade.md#jobs-keep-their-rules)"),
