@@ -79,17 +79,24 @@ public record Inbox(
   }
 
   /**
-   * A job's pending updates: all of them, those to check ({@code open}), and those that wait for
-   * another run ({@code held}). Entries without a time window are only in {@code all}.
+   * A job's pending updates: all of them, those to check ({@code open}), those that wait ({@code
+   * aside}), and those of them that wait for another run ({@code held}). Entries without a time
+   * window are only in {@code all}.
    */
   public record Entries(
-      WindowIndex<Entry> all, SortedTree<Entry> open, WindowIndex<Entry> held, long nextOrder) {
+      WindowIndex<Entry> all,
+      SortedTree<Entry> open,
+      WindowIndex<Entry> aside,
+      WindowIndex<Entry> held,
+      long nextOrder) {
     private static final Comparator<Entry> ARRIVAL = Comparator.comparingLong(Entry::order);
+    private static final WindowIndex<Entry> BY_WINDOW =
+        WindowIndex.empty(Entry::window, Comparator.comparing(entry -> entry.pending().dataset()));
     public static final Entries NONE =
         new Entries(
-            WindowIndex.empty(
-                Entry::window, Comparator.comparing(entry -> entry.pending().dataset())),
+            BY_WINDOW,
             SortedTree.empty(ARRIVAL),
+            BY_WINDOW,
             WindowIndex.empty(Entry::heldWindow, ARRIVAL),
             0);
 
@@ -97,7 +104,13 @@ public record Inbox(
       return all.items()
           .find(entry)
           .map(
-              old -> new Entries(all.without(old), open.without(old), held.without(old), nextOrder))
+              old ->
+                  new Entries(
+                      all.without(old),
+                      open.without(old),
+                      aside.without(old),
+                      held.without(old),
+                      nextOrder))
           .orElse(this);
     }
 
@@ -107,6 +120,7 @@ public record Inbox(
       return new Entries(
           all.with(entry),
           entry.window() == null || entry.isSetAside() ? open.without(old) : open.with(entry),
+          entry.isSetAside() ? aside.with(entry) : aside.without(old),
           entry.status() == Status.HELD ? held.without(old).with(entry) : held.without(old),
           Math.max(nextOrder, entry.order() + 1));
     }

@@ -421,7 +421,7 @@ public final class Wakeups {
         inbox.reopened(
             Stream.concat(
                 inbox.entries().held().near(times),
-                incomplete ? inbox.entries().all().near(times) : Stream.empty()));
+                incomplete ? inbox.entries().aside().near(times) : Stream.empty()));
     if (woken.due() && !(inbox.due() && woken.entries().equals(inbox.entries()))) {
       DatasetsChanged.store(step, woken);
     }
