@@ -222,7 +222,9 @@ class PublicApisTest {
       Launcher.Result result = cli("run", "job.yaml");
 
       assertThat(result.exitCode()).as("%s", result).isZero();
-      assertThat(result.toString().contains("http.more-pages")).as("%s", result).isEqualTo(warns);
+      assertThat(result.toString().contains("warning: task job: issues links to a next page"))
+          .as("%s", result)
+          .isEqualTo(warns);
     } finally {
       server.stop(0);
     }
