@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.URI;
+import java.net.http.HttpHeaders;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -94,7 +95,8 @@ final class HttpAttempt {
   private void single(URI url) throws IOException {
     HttpResponse<InputStream> response = api.send(call, url);
     boolean readsFields =
-        context.map(HttpTask.OUTPUTS).values().stream().anyMatch(path -> !path.startsWith(HEADER));
+        context.map(HttpTask.OUTPUTS).values().stream()
+            .anyMatch(path -> mayBeField(path, response.headers()));
     if (!responses.succeeds(response)) {
       if (!responses.allows(response.statusCode())) {
         if (response.statusCode() == 404 && api.repeatsBasePath(url)) {
@@ -127,6 +129,14 @@ final class HttpAttempt {
       responses.log(response);
       setOutputs(_ -> Optional.empty());
     }
+  }
+
+  /** A JSON field can be named like a required header that the response lacks. */
+  private static boolean mayBeField(String path, HttpHeaders headers) {
+    return !path.startsWith(HEADER)
+        || (!JsonBody.isOptional(path)
+            && headers.firstValue(path.substring(HEADER.length()).strip()).isEmpty()
+            && headers.firstValue("Content-Type").orElse("json").contains("json"));
   }
 
   private static InputStream opened(Path file) throws IOException {
@@ -162,17 +172,13 @@ final class HttpAttempt {
   }
 
   private void saveItems(URI url) throws IOException {
-    String name = context.text(HttpTask.SAVE).orElseThrow();
     for (int tries = 1; ; tries++) {
       Pages pages = new Pages(context, api, responses, new Paging(context, api, call, url));
       try (ItemFile items = new ItemFile(context)) {
-        pages.readInto(items, tries == 1);
-        Path file = context.directory().resolve(name);
-        items.saveAs(file, FileKind.of(name).equals(Optional.of(FileKind.JSON_LINES)));
-        context.log().println("Items: " + items.count() + ", pages: " + pages.pages());
-        context.set(HttpTask.BYTES, Files.size(file));
-        context.set(HttpTask.COUNT, items.count());
-        setOutputs(path -> Optional.of(pages.withField(path)));
+        pages.readInto(items);
+        if (!(tries == 1 && pages.isWorthRepeating(items) && savesAnotherRead(url))) {
+          saveList(pages, items);
+        }
         return;
       } catch (Pages.PositionLost e) {
         if (tries == Pages.READS_MAX) {
@@ -181,6 +187,35 @@ final class HttpAttempt {
         context.log().println("Starting again at the first page, because " + e.getMessage() + ".");
       }
     }
+  }
+
+  /** If this read fails, as at a quota, the first one stands with its warning. */
+  private boolean savesAnotherRead(URI url) throws IOException {
+    context.log().println("Starting again at the first page, because " + Pages.SHIFTED + ".");
+    Responses.Last before = responses.last();
+    Pages pages = new Pages(context, api, responses, new Paging(context, api, call, url));
+    try (ItemFile items = new ItemFile(context)) {
+      try {
+        pages.readInto(items);
+      } catch (IOException e) {
+        context.log().println("Keeping the first read: " + CallFailure.reason(e));
+        responses.set(before);
+        return false;
+      }
+      saveList(pages, items);
+      return true;
+    }
+  }
+
+  private void saveList(Pages pages, ItemFile items) throws IOException {
+    pages.check(items);
+    String name = context.text(HttpTask.SAVE).orElseThrow();
+    Path file = context.directory().resolve(name);
+    items.saveAs(file, FileKind.of(name).equals(Optional.of(FileKind.JSON_LINES)));
+    context.log().println("Items: " + items.count() + ", pages: " + pages.pages());
+    context.set(HttpTask.BYTES, Files.size(file));
+    context.set(HttpTask.COUNT, items.count());
+    setOutputs(path -> Optional.of(pages.withField(path)));
   }
 
   private Path save(HttpResponse<InputStream> response) throws IOException {
@@ -214,7 +249,7 @@ final class HttpAttempt {
       String path = JsonBody.path(output.getValue());
       boolean optional = JsonBody.isOptional(output.getValue());
       String json = "null";
-      if (path.startsWith(HEADER)) {
+      if (path.startsWith(HEADER) && bodies.apply(path).filter(own -> own.has(path)).isEmpty()) {
         List<String> values =
             responses.headers().allValues(path.substring(HEADER.length()).strip());
         if (values.isEmpty() && !optional && responses.hasSucceeded()) {

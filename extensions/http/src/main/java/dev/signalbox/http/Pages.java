@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads all pages of a list once, and checks that it has ended where the service says. */
 final class Pages {
   static final int READS_MAX = 4;
+  static final String SHIFTED = "the list has changed while its pages were read";
   private static final int PAGES_MAX = 10_000;
 
   /** The service may have moved its own position past a page that has not arrived. */
@@ -86,8 +87,7 @@ final class Pages {
         : Optional.empty();
   }
 
-  /** {@code mayRestart} says whether a list that has shifted can be read again. */
-  void readInto(ItemFile file, boolean mayRestart) throws IOException {
+  void readInto(ItemFile file) throws IOException {
     for (boolean more = true; more; ) {
       try {
         more = readPage(file);
@@ -97,18 +97,27 @@ final class Pages {
         throw CallFailure.of("page " + pages, e);
       }
     }
+  }
+
+  /** Whether the list has shifted, and may be read again. */
+  boolean isWorthRepeating(ItemFile file) {
+    return hasShifted(file) && paging.call().reading(paging.isInBody()).isSafe();
+  }
+
+  private Optional<Long> reached(ItemFile file) {
+    return paging.skipped().map(skipped -> skipped + file.distinct());
+  }
+
+  /** Fails or warns unless the items that were read are the whole list. */
+  void check(ItemFile file) throws IOException {
     if (context.flag(HttpTask.PARTIAL)) {
       return;
     }
-    Optional<Long> reached = paging.skipped().map(skipped -> skipped + file.distinct());
-    if (!paging.counter().isEmpty() && hasShifted(file, reached)) {
-      String text = "the list has changed while its pages were read";
-      if (mayRestart && paging.call().reading(paging.isInBody()).isSafe()) {
-        throw new PositionLost(text);
-      }
+    Optional<Long> reached = reached(file);
+    if (hasShifted(file)) {
       context.note(
           WarningCode.HTTP_MORE_PAGES.prefix()
-              + text
+              + SHIFTED
               + ", or its pages overlap, so items may be missing or doubled; page by a cursor, sort by id, or name the fields that identify an item in \"key\".");
       return;
     }
@@ -143,10 +152,13 @@ final class Pages {
    * Whether an item may have moved to a page that was already read. A new item only moves the
    * others forward, so the total is still reached.
    */
-  private boolean hasShifted(ItemFile file, Optional<Long> reached) {
-    return leftovers.hasShrunk(reached.orElse(0L))
-        || (file.hasRepeats() && reached.filter(leftovers::isReached).isEmpty())
-        || file.hasDoubles();
+  private boolean hasShifted(ItemFile file) {
+    Optional<Long> reached = reached(file);
+    return !paging.counter().isEmpty()
+        && !context.flag(HttpTask.PARTIAL)
+        && (leftovers.hasShrunk(reached.orElse(0L))
+            || (file.hasRepeats() && reached.filter(leftovers::isReached).isEmpty())
+            || file.hasDoubles());
   }
 
   /** Returns whether another page follows. */

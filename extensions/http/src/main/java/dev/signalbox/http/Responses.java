@@ -45,6 +45,21 @@ final class Responses {
     return headers;
   }
 
+  /** What the task's outputs take from its last response. */
+  record Last(int status, HttpHeaders headers) {}
+
+  Last last() {
+    return new Last(status, headers);
+  }
+
+  void set(Last last) throws IOException {
+    headers = last.headers();
+    if (status != last.status()) {
+      status = last.status();
+      context.set(HttpTask.STATUS, status);
+    }
+  }
+
   boolean hasSucceeded() {
     return status / 100 == 2;
   }
@@ -56,11 +71,7 @@ final class Responses {
 
   /** Returns whether the status is 2xx, and otherwise logs the body. */
   boolean succeeds(HttpResponse<InputStream> response) throws IOException {
-    headers = response.headers();
-    if (status != response.statusCode()) {
-      status = response.statusCode();
-      context.set(HttpTask.STATUS, status);
-    }
+    set(new Last(response.statusCode(), response.headers()));
     if (status / 100 != 2) {
       log(response);
     } else if (!HttpTask.PAGES.isIn(context.settings())

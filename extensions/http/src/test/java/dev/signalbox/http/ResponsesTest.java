@@ -148,6 +148,7 @@ class ResponsesTest {
     pages.offset=o key.0=id      | {'d': [{'id': 1}]}; {'d': [{'id': 1, 'v': 2}]}; 404; {'d': [{'id': 2}]}; {'d': [{'id': 1}]}; {'d': []} | [{"id":2},{"id":1}] | ``
     pages.offset=o               | {'d': [0], 'total': 3}; {'d': [2], 'total': 2}; 404; {'d': [1], 'total': 2}; {'d': [2], 'total': 2} | [1,2] | ``
     pages.offset=o               | {'d': [0], 'total': 4}; {'d': [2], 'total': 3}; 404; {'d': [1], 'total': 3}; {'d': [3], 'total': 2} | [1,3] | has changed
+    pages.offset=o               | {'d': [0], 'total': 4}; {'d': [2], 'total': 3}; {'d': []}; 400 | [0,2] | has changed
     pages.offset=o               | {'d': [{'id': 2}], 'total': 2}; {'d': [{'id': 2}, {'id': 1}], 'total': 3} | [{"id":2},{"id":1}] | ``
     pages.page=p query.p=1       | {'d': [1], 'total_pages': 3}; {'d': []}; {'d': [2], 'total_pages': 3}; {'d': [2]} | [1,2] | ``
     pages.page=p query.p=1 pages.more=m | {'d': [1], 'm': true}; {'d': [], 'm': true}; {'d': [2], 'm': false} | [1,2] | ``
@@ -247,6 +248,12 @@ class ResponsesTest {
     assertThat(
             run("outputs.a=header:etag outputs.b=header:Link? outputs.c=data.id? outputs.d=data"))
         .endsWith("a:=\"\\\"v1\\\"\"\nb:=null\nc:=null\nd:=null\n");
+  }
+
+  @Test
+  void aFieldMayBeNamedLikeAHeader() throws Exception {
+    replies.add("{'header:id': 5}");
+    assertThat(run("outputs.id=header:id")).endsWith("id:=5\n");
   }
 
   @Test
