@@ -63,6 +63,16 @@ public final class SeparateRuns {
     return state.awaitedBy(new TaskRef(run.id().value(), task));
   }
 
+  /** The run that a failed task has waited for. */
+  public static Optional<RunId> failed(Run run, int task) {
+    return run.task(task)
+        .last()
+        .filter(_ -> run.task(task).state() == TaskState.FAILED)
+        .filter(_ -> run.taskSpec(task).action() instanceof Action.AwaitedJob)
+        .flatMap(attempt -> attempt.values().text(RUN_OUTPUT))
+        .flatMap(id -> RunId.parse(id).stream().mapToObj(RunId::new).findFirst());
+  }
+
   /** Ends the task that waits for this finished run, if there is one. */
   public static void ended(Step<? extends SubmissionView> step, Run finished) {
     TaskRef ref = RunMetadata.of(finished).awaitedBy();

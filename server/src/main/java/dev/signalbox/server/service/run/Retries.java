@@ -48,6 +48,7 @@ import dev.signalbox.server.service.common.Roles;
 import dev.signalbox.server.service.common.RunFinder;
 import dev.signalbox.server.service.job.Diffs;
 import dev.signalbox.server.service.job.SubmissionRules;
+import dev.signalbox.core.submission.SeparateRuns;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -204,6 +205,7 @@ final class Retries {
         selections
             .plan(whole, family(isWhole() ? List.of(before) : chain()), selection(), owner)
             .withWarnings(WarningCode.RETRY_REPEATED_WORK, repairWarning());
+    planned = planned.withWarnings(WarningCode.RETRY_REPEATED_WORK, repairedCalls(planned.plan()));
     planned = registered.isEmpty() ? planned : OlderData.addWarning(planned, before, later);
     if (isWhole()) {
       JobSpec known =
@@ -236,6 +238,32 @@ final class Retries {
         ? List.of()
         : List.of(
             "%s has already repaired %s, so this repeats its work".formatted(repair, before.id()));
+  }
+
+  /** Warnings for the tasks that start a job again whose failed separate run has been repaired. */
+  private List<String> repairedCalls(Plan plan) {
+    List<String> warnings = new ArrayList<>();
+    if (!LevelRules.at(runs.replica().levels().active()).common().recovery().carriesOver()) {
+      return warnings;
+    }
+    for (int task = 0; task < before.tasks().size(); task++) {
+      String name = before.taskSpec(task).name();
+      Run called =
+          SeparateRuns.failed(before, task)
+              .filter(_ -> plan.tasks().contains(name))
+              .flatMap(runs.history()::find)
+              .orElse(null);
+      RunId repair =
+          called == null
+              ? null
+              : later.repairs().of(called.spec().name(), Work.of(called)).repairedBy();
+      if (repair != null) {
+        warnings.add(
+            "%s has already repaired the run that task %s started, so this repeats its work; to avoid that, add --done %2$s"
+                .formatted(repair, name));
+      }
+    }
+    return warnings;
   }
 
   private Selection selection() {

@@ -189,6 +189,24 @@ class RecoveryCommandsTest {
   }
 
   @Test
+  void aRetryWarnsBeforeItRepeatsARepairedSeparateRun() throws Exception {
+    write("callee", "{version: 2, name: callee, command: [test, -e, %s/up]}".formatted(temp));
+    write("caller", "{version: 2, name: caller, tasks: {call: {job: callee, separate: true}}}");
+    ok("job apply callee.yaml caller.yaml");
+    assertThat(cli("run caller").exitCode()).isOne();
+    String retry = "retry " + get("caller").getId() + " --failed";
+    assertThat(ok(retry + " --dry-run")).doesNotContain("--done");
+    Files.createFile(temp.resolve("up"));
+    ok("retry callee --failed");
+    String repair = get("callee").getId();
+
+    Launcher.Result plan = cli(retry + " --dry-run");
+    assertThat(plan.out() + plan.err()).contains(repair + " has already repaired", "--done call");
+    assertThat(cli(retry + " --done call").err()).doesNotContain("has already repaired");
+    assertThat(get("callee").getId()).isEqualTo(repair);
+  }
+
+  @Test
   void anAnswerByJobNameWarnsOfTheOtherRuns() throws Exception {
     write("pay", "tasks: {review: {wait-for: {approval: Pay}}}");
     ok("submit pay.yaml");
