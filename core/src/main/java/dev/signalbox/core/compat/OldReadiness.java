@@ -81,6 +81,11 @@ final class OldReadiness {
     }
 
     @Override
+    public boolean tracksFollowers() {
+      return false;
+    }
+
+    @Override
     public boolean warnsOfOlderData() {
       return false;
     }

@@ -70,6 +70,11 @@ public sealed class Lineage permits CachedLineage {
     return inputs.stream().filter(name -> !outputs.contains(name)).toList();
   }
 
+  /** Whether the job has an input that the other job produces. */
+  public boolean readsOutputOf(String job, String other) {
+    return inputsOf(job).stream().anyMatch(outputsOf(other)::contains);
+  }
+
   /** The jobs that have the dataset among their {@link #inputsOf inputs}. */
   public List<String> consumersOf(String dataset) {
     List<String> readers =

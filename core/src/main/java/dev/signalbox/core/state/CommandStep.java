@@ -14,6 +14,7 @@ import dev.signalbox.core.dataset.ViewOrder;
 import dev.signalbox.core.dataset.WithheldUpdates;
 import dev.signalbox.core.dataset.trigger.DatasetDecisions;
 import dev.signalbox.core.dataset.trigger.Deliveries;
+import dev.signalbox.core.dataset.trigger.Followers;
 import dev.signalbox.core.dataset.trigger.HoldDecisions;
 import dev.signalbox.core.dataset.trigger.InputChanges;
 import dev.signalbox.core.dataset.trigger.ReadinessRules;
@@ -204,6 +205,7 @@ final class CommandStep implements Step<State> {
         Stream.concat(jobs.stream().map(RegisteredJob::name), gone.stream()).toList();
     names.forEach(job -> JobChanges.changed(this, job, before));
     names.forEach(job -> InputChanges.changed(this, job, before));
+    jobs.forEach(job -> Followers.added(this, job.name(), before));
     jobs.forEach(job -> FormerSchedule.resume(this, job));
     gone.forEach(this::discardWorkingCopies);
     jobs.forEach(job -> new Leftovers(this).registered(job.name()));

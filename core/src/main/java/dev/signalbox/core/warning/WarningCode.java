@@ -104,6 +104,7 @@ public enum WarningCode {
   RETRY_STALE_RESULT("retry.stale-result", "the retry keeps a result although something that it depended on has changed", "retry that task too, or the whole run"),
   RETRY_TASK_STATE("retry.task-state", "a task's stored state is not the one that a clean run would read or leave", "check it with `signalbox state`"),
   RETRY_UNRELEASED("retry.unreleased", "the retry may not release the resources of an earlier run", "retry the teardown in that run"),
+  RUN_LATE_INPUT("run.late-input", "a job that names this one in `after` has already run for the run's time, and does not become outdated", "backfill that job; to have `repair` do it, add this job's dataset to its `reads`"),
   RUN_MISSING_UPDATES("run.missing-updates", "the job reads `run.updates`, which is incomplete after a backlog, and empty in a backfill or repair", "process the rest by hand, or retry the failed run instead; for a backlog, read `run.updates_omitted` too"),
   RUN_OLDER_DATA("run.older-data", "a retry, a backfill or a run for an earlier time replaces a table that has a newer file's data, or may merge over it", "run the newer one again; dismiss a failure whose data is out of date; for a merge, set `time-column`"),
   RUN_REPEATED_TIME("run.repeated-time", "a job with `catchup: all` was deleted or lost its schedule, and now runs its times since `start` again", "check for duplicates; `job resume --skip-missed` skips the times that a paused job has left"),

@@ -244,6 +244,17 @@ class RepairPlanTest {
     assertThat(planned("rolling")).hasSize(exitCode);
   }
 
+  @Test
+  void aFailureThatLeftNoDatasetUnfinishedIsNamed() {
+    job("mail", DAILY + "retries: 0");
+    data.passUntil("02T03");
+    driver.exit(data.oldest(), 1);
+
+    assertThat(plan("mail").notes().get("mail"))
+        .singleElement(STRING)
+        .endsWith("signalbox retry --failed --unresolved --name mail");
+  }
+
   @ParameterizedTest
   @CsvSource({"'reads: orders'", "'produces: side'"})
   void theGapsOfAnUnrelatedJobAreNotListed(String keys) {

@@ -153,6 +153,7 @@ public final class RepairPlan {
     if (chosen) {
       found.addFailed();
       found.addOutdated();
+      new OtherFailures(state, scope).note(job).ifPresent(text -> note(job, text));
     }
     found.addAffected();
     found.addMissing(chosen);

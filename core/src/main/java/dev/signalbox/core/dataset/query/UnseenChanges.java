@@ -50,7 +50,19 @@ public final class UnseenChanges {
                             .flatMap(lineage::ofDataset)))
             .filter(edge -> visible.test(edge.job()) && isUntracked(edge))
             .map(edge -> edge.dataset() + " in job " + edge.job());
+    Stream<String> followers =
+        related.stream()
+            .filter(visible)
+            .flatMap(
+                job ->
+                    state.jobs().followersOf(job).stream()
+                        .filter(each -> visible.test(each) && !lineage.readsOutputOf(each, job))
+                        .map(each -> each + " after " + job));
     return Stream.of(
+            sentence(
+                "a repeated run does not outdate the jobs that only wait for its job: ",
+                followers,
+                "; to track them, add its dataset to \"reads\""),
             sentence(
                 "changed rows of ",
                 replicas.stream().filter(this::hidesDays),

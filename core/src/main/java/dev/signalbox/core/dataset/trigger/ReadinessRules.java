@@ -122,6 +122,11 @@ public class ReadinessRules extends RecordingRules {
     return true;
   }
 
+  /** Whether the rules of {@link Followers} apply. */
+  public boolean tracksFollowers() {
+    return true;
+  }
+
   /** Whether runs get {@link OriginWarnings}. */
   public boolean warnsOfOrigins() {
     return true;

@@ -62,9 +62,11 @@ public final class RunStarts {
         state.readinessRules().recordsVersions()
             ? state.jobs().get(submitted.spec().name()).orElse(null)
             : null;
-    return job == null
-        ? submitted
-        : OriginWarnings.atStart(state, job, withRepetition(state, prepare(state, job, submitted)));
+    if (job == null) {
+      return submitted;
+    }
+    Submission run = Followers.warned(state, prepare(state, job, submitted));
+    return OriginWarnings.atStart(state, job, withRepetition(state, run));
   }
 
   private static Submission withRepetition(TriggerView state, Submission run) {
