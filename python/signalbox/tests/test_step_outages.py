@@ -10,7 +10,7 @@ import pytest
 from step_projects import Project
 
 COMMON = """
-import shutil, subprocess
+import random, shutil, subprocess
 
 def outage():
     with open(HERE / "calls", "a") as file:
@@ -35,6 +35,31 @@ def fetch_late(shop):
     except ConnectionError:
         return []
     return [shop]
+@step
+def fetch_or_none(shop):
+    try:
+        outage()
+    except ConnectionError:
+        return None
+    return [shop]
+@step
+def draw(shop): outage(); return [random.random()]
+@step
+def draw_numpy(shop): import numpy; outage(); return [numpy.random.rand()]
+@step
+def set_seed(): random.seed(1)
+@step
+def to_duckdb(shop):
+    import duckdb
+    outage()
+    duckdb.execute("create table if not exists t (shop text); insert into t values (?)", [shop])
+@step
+def from_duckdb(): import duckdb; return duckdb.sql("select 1").fetchall()
+@step
+def dump(path): outage(); subprocess.run(["touch", path], check=True)
+@step
+def ship(): outage(); note(f"ship {(HERE / 'dump').exists()}")
+def replace(): return "delete from t"
 @step
 def store(rows):
     assert rows
@@ -119,6 +144,14 @@ PROGRAMS = [
     *((f"def body(shop): {body}\n{loop}(body)", RIGHT if (loop, outcome) == ("stopping", WARNS) else outcome)
       for (body, outcome), loop in itertools.product(BODIES, ("stopping", "continuing"))),
     ("scratch(stopping)", REPEATS),
+    ("rows = fetch_or_none('a'); assert rows; send(rows)", REPEATS),
+    ("random.seed(1); send([draw(shop) for shop in 'ab'])", REPEATS),
+    ("import numpy; numpy.random.seed(1); send([draw_numpy(shop) for shop in 'ab'])", REPEATS),
+    ("set_seed(); send(draw('a'))", REPEATS),
+    ("draw('a'); from_duckdb(); send(['a'.replace('a', 'b')])", RIGHT),
+    ("stopping(to_duckdb); import duckdb; send(duckdb.sql('from t').fetchall())", REPEATS),
+    ("try: dump(HERE / 'dump'); ship()\nfinally: (HERE / 'dump').unlink(True)", REPEATS),
+    ("total = 0\n@step\ndef add(n): nonlocal total; total += n\nadd(5); send([total])", REPEATS),
 ]
 
 

@@ -199,8 +199,8 @@ def _context_values(function: Any) -> object:
 class Effects:
     """Watches one call, from its creation until `stop`."""
 
-    def __init__(self, function: Any, ignored: Collection[str]) -> None:
-        self._function = function
+    def __init__(self, function: Any, ignored: Collection[str], given: Sequence[object]) -> None:
+        self._function, self._given, self._given_states = function, given, _states(given)
         self._globals = getattr(function, "__globals__", {})
         self._names, self._among, of_helpers = _named(function)
         self._of_helpers = _variables.Variables(self._among, of_helpers - {*ignored})
@@ -209,6 +209,7 @@ class Effects:
         self._environment = dict(os.environ._data)  # type: ignore[attr-defined]
         self._context, self._modules = _context_values(function), len(sys.modules)
         self._directory, self._decimals = os.getcwd(), _variables.decimals()
+        self._generators = _variables.generators()
         self._entries = _variables.listing(_digest.HOME)
         self._listings = _listings()
         self._paths: set[str] = set()
@@ -226,10 +227,8 @@ class Effects:
         started = time.monotonic()
         if isinstance(value, (type, types.ModuleType)) and _variables.is_own(value):
             found = [_content(vars(value).get(each)) for each in self._names]
-        elif isinstance(value, types.ModuleType) and value.__name__ == "duckdb":
-            # It is an attribute before DuckDB 1.2.
-            default = value.default_connection
-            found = [_content(default() if callable(default) else default)]
+        elif (value.__name__ if isinstance(value, types.ModuleType) else name) == "duckdb":
+            found = [_variables.default_duckdb()]
         else:
             found = [_content(value)]
         if time.monotonic() - started > _SLOW_S:
@@ -256,6 +255,8 @@ class Effects:
             return "it sets a context variable"
         if _variables.decimals() != self._decimals:
             return "it changes the decimal context"
+        if "seed" in names and self.drawn():
+            return "it seeds a random generator"
         for name, before in self._before.items():
             if (
                 isinstance(before, list)
@@ -272,6 +273,11 @@ class Effects:
             _unchanged[self._function, name] = _unchanged.get((self._function, name), 0) + 1
         return ""
 
+    def drawn(self) -> dict[str, int]:
+        """The global random generators that the call has used, each with its state before."""
+        now = _variables.generators()
+        return {name: then for name, then in self._generators.items() if now.get(name) != then}
+
     def files(self, named: Sequence[object]) -> dict[str, int | str]:
         """The files that the call has changed, and those that its result names.
 
@@ -284,9 +290,7 @@ class Effects:
             for path in {*now, *self._entries}
             if now.get(path) != self._entries.get(path)
         }
-        paths = {os.fspath(each) for each in named if isinstance(each, os.PathLike)}
-        texts = (x for x in named if isinstance(x, str) and len(x) < 1000 and "." in x)
-        paths.update(filter(os.path.isfile, texts))
+        paths = _paths(named)
         for path in {os.path.abspath(each) for each in paths} | self._paths:
             is_own = "__pycache__" not in path and path != os.environ.get("SIGNALBOX_VALUES")
             if path not in found and is_own and _size(path) >= 0:
@@ -296,6 +300,8 @@ class Effects:
             changed = (x for x, state in entries.items() if state != then.get(x))
             # Only its existence counts, because it may be a database that others change too.
             found.update((x, 0) for x in changed if x not in found and not x.endswith(_TRANSIENT))
+        written = _states(self._given).items() - self._given_states.items()
+        found.update((x, 0) for x, state in written if x not in found and state != "directory")
         for path in found.keys() & _logs(found) - paths:
             del found[path]
         for path in [x for x in found if _digest.temporary_root(x)]:
@@ -319,6 +325,23 @@ class Effects:
 
 def reused(produced: dict[str, str]) -> None:
     _produced.update(produced)
+
+
+def _paths(values: Sequence[object]) -> set[str]:
+    found = {os.fspath(each) for each in values if isinstance(each, os.PathLike)}
+    texts = (x for x in values if isinstance(x, str) and len(x) < 1000 and "." in x)
+    return found | set(filter(os.path.isfile, texts))
+
+
+def _states(values: Sequence[object]) -> dict[str, str]:
+    """The state of each file that one of the values names."""
+    found = {}
+    for path in map(os.path.abspath, _paths(values)):
+        try:
+            found[path] = _variables.file_state(os.stat(path))
+        except OSError:
+            continue
+    return found
 
 
 def _logs(paths: Collection[str]) -> set[str]:

@@ -18,6 +18,9 @@ if TYPE_CHECKING:
     from collections.abc import Mapping
     from typing import Any
 
+# A shorter part of a secret result, such as a user's name, would match ordinary text.
+MASK_CHARS_MIN = 8
+
 
 def items(value: object) -> list[object]:
     """The value, and those inside its collections and attributes."""
@@ -86,6 +89,15 @@ def load(data: bytes, arguments: Mapping[str, object]) -> Any:
             return parts[position]
 
     return Reader(io.BytesIO(data)).load()
+
+
+def masks(result: object) -> list[str]:
+    """The texts of a secret result."""
+    texts = (
+        x.decode(errors="ignore") if isinstance(x, bytes) else x for x in items(result)
+    )
+    least = 1 if isinstance(result, (str, bytes)) else MASK_CHARS_MIN
+    return sorted({each for each in texts if isinstance(each, str) and len(each) >= least})
 
 
 def is_empty(result: Any) -> bool:

@@ -21,9 +21,8 @@ if TYPE_CHECKING:
 
     from signalbox._step import Options
 
-# A shorter part of a secret result, such as a user's name, would match ordinary text.
-_PART_CHARS_MIN = 8
 _SECRET_BYTES_MAX = 9_500
+_NONE = binascii.b2a_base64(_recorded.dump(None, {}), newline=False).decode()
 
 _current: ContextVar[Call | None] = ContextVar("step", default=None)
 finished: ContextVar[list[str] | None] = ContextVar("finished", default=None)
@@ -58,8 +57,9 @@ class Call:
         scope = self.parent.key if self.parent else ""
         files = _effects.contents(_recorded.items(list(self.arguments.values()))[:100])
         call = _digest.of_text(repr((scope, options.identity, sorted(self.digests.items()), files)))
+        self.variables = options.variables()
         self.given = _recorded.items(
-            [*options.args, *args, *kwargs.values(), *options.variables().values()]
+            [*options.args, *args, *kwargs.values(), *self.variables.values()]
         )
         self.passed = [*args, *kwargs.values()]
         self.handled = None if self.parent else sys.exc_info()[1]
@@ -91,11 +91,13 @@ class Call:
             problem = "it has returned False, and the flow has then raised an exception"
         elif record is self.journal.last and record.get("is_false") == "bare":
             problem = "it has returned False just before the failure, so it may check for done work"
-        elif record.get("is_empty") and (
+        elif self._has_nothing(record) and (
             self.key in self.journal.suspects
             or (record is self.journal.last and self.journal.has_refused())
         ):
             problem = "it has returned nothing, and the code that got this has raised an exception"
+        elif record.get("drawn", {}).items() & _variables.generators().items():
+            problem = "it draws from a seeded random generator"
         if not problem:
             try:
                 data = binascii.a2b_base64(self.journal.result(self.key, record))
@@ -121,6 +123,14 @@ class Call:
             " reused, so it must not undo their work",
         )
         return []
+
+    def _has_nothing(self, record: dict[str, Any]) -> bool:
+        """None counts only if the function could have returned something else."""
+        return bool(record.get("is_empty")) or (
+            record is self.journal.last
+            and record.get("result") == _NONE
+            and _variables.chooses_none(self.options.inner)
+        )
 
     def _note_reuse(self, record: dict[str, Any], result: object) -> None:
         journal, name = self.journal, self.options.name
@@ -232,7 +242,7 @@ class Call:
         if self.journal.reused and not self.options.always:
             self._warn_of_gap()
         _step_log.report(self.name, "RUNNING", self.started)
-        self.effects = _effects.Effects(self.options.inner, self.options.ignore)
+        self.effects = _effects.Effects(self.options.inner, self.options.ignore, self.given[:100])
         self.tokens: tuple[Any, ...] = (
             _current.set(self),
             _step_log.prefix.set(f"[{self.name}] "),
@@ -261,7 +271,7 @@ class Call:
             names.append(self.options.name)
         if self.journal.is_retry and self.options.undoes is not False and self._only_deletes():
             self.journal.deleter = self.options.name
-        masks = _masks(result) if self.options.secret else []
+        masks = _recorded.masks(result) if self.options.secret else []
         _secrets.update(masks)
         change = "it always runs" if self.options.always else self._change()
         record: dict[str, Any] = {"problem": change} if change else self._record(result)
@@ -316,6 +326,9 @@ class Call:
                 if not any(map(_digest.temporary_root, _recorded.items(value))):
                     return f'it changes {name} in place; change a copy, or list it in "ignore"'
                 self.writes_temporary = True
+        for name, value in self.options.variables().items():
+            if name not in self.options.ignore and value is not self.variables.get(name, value):
+                return f'it assigns {name}; return the value, or list it in "ignore"'
         return self.effects.problem(self.given) or self.inner_problem
 
     def _record(self, result: object) -> dict[str, Any]:
@@ -334,6 +347,8 @@ class Call:
             record["produced"] = produced
         if self.globals:
             record["globals"] = self.globals
+        if drawn := self.effects.drawn():
+            record["drawn"] = drawn
         record["times"] = self._times()
         if _recorded.is_empty(result):
             record["is_empty"] = True
@@ -365,7 +380,7 @@ def _journal() -> Journal:
         if os.getpid() not in _journals:
             _step_log.install()
             given = os.environ.get("SIGNALBOX_SECRET_VARIABLES", "").split()
-            _secrets.update(x for x in map(os.getenv, given) if x and len(x) >= _PART_CHARS_MIN)
+            _secrets.update(x for x in map(os.getenv, given) if x and len(x) >= _recorded.MASK_CHARS_MIN)
             _journals[os.getpid()] = Journal()
         return _journals[os.getpid()]
 
@@ -385,8 +400,10 @@ def failed(error: BaseException) -> None:
     if not journal or (isinstance(error, SystemExit) and not error.code):
         return
     if journal.reused:
+        last = f", last {journal.last_reused.options.name}" if journal.last_reused else ""
         print(
-            f"signalbox: {journal.reused} steps were reused; `signalbox retry --task` runs them all",
+            f"signalbox: {journal.reused} steps were reused{last}. If a result has caused this"
+            " failure, raise inside its step; `signalbox retry --task` runs all steps again",
             file=sys.stderr,
         )
     causes: list[BaseException] = [error]
@@ -414,7 +431,7 @@ def ended(function: object) -> None:
     journal = _journals.get(os.getpid())
     if journal and journal.reused:
         # Drivers do not report their statements, so the function's text has to do.
-        plain = _variables.reach(function, lambda each: "submit" in getattr(each, "__dict__", ()))
+        plain = _variables.reach(function, lambda x: "submit" in getattr(x, "__dict__", ()), True)
         texts = _variables.texts(plain)
         found = sorted(x for x in texts if _is_deletion(x) or _starts(x, _TEMPORARY))
         writers = (x for x in _variables.reach(function) if "to_sql" in _variables.names(x))
@@ -448,14 +465,6 @@ def warn_of_retry(flow: str, names: list[str]) -> None:
             f"the flow {flow} is retried inside its task, so its finished steps run again:"
             f" {', '.join(list(dict.fromkeys(names))[:10])}",
         )
-
-
-def _masks(result: object) -> list[str]:
-    texts = (
-        x.decode(errors="ignore") if isinstance(x, bytes) else x for x in _recorded.items(result)
-    )
-    least = 1 if isinstance(result, (str, bytes)) else _PART_CHARS_MIN
-    return sorted({each for each in texts if isinstance(each, str) and len(each) >= least})
 
 
 def _write_outputs(lines: bytes) -> None:

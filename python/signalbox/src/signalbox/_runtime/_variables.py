@@ -28,6 +28,7 @@ _TABLES_IN_MEMORY = """
 select format('"{}"."{}"."{}"', database_name, schema_name, replace(table_name, '"', '""'))
 from duckdb_tables() join duckdb_databases() using (database_name) where path is null order by 1
 """
+_GLOBAL_LOADS = ("LOAD_GLOBAL", "LOAD_NAME")
 _MUTATORS = {
     *("add", "append", "appendleft", "clear", "discard", "extend", "insert", "load_dotenv", "pop"),
     *("popitem", "popleft", "remove", "setattr", "setdefault", "update"),
@@ -125,6 +126,41 @@ def _of_library(value: Any, library: str) -> Iterable[object]:
         return ()
 
 
+def default_duckdb() -> object:
+    """The state of the tables in DuckDB's default connection."""
+    module = sys.modules.get("duckdb")
+    # It is an attribute before DuckDB 1.2.
+    default = getattr(module, "default_connection", None)
+    return list(_of_library(default() if callable(default) else default, "duckdb"))
+
+
+def generators() -> dict[str, int]:
+    """A hash of the state of each global random generator."""
+    found = {}
+    if hasattr(module := sys.modules.get("random"), "getstate"):
+        found["random"] = hash(module.getstate()[1])  # type: ignore[union-attr]
+    if hasattr(module := sys.modules.get("numpy.random"), "get_state"):
+        own = module.get_state(legacy=False)["state"]  # type: ignore[union-attr]
+        found["numpy.random"] = hash((*own["key"][:4].tolist(), own["pos"])) if "key" in own else 0
+    return found
+
+
+def chooses_none(function: Any) -> bool:
+    """Whether the function returns None in one place, and a value in another."""
+    if not isinstance(function, types.FunctionType):
+        return False
+    import dis
+
+    steps = list(dis.get_instructions(function))
+    constants = {
+        ("CONST" in x.opname and x.argval is None)
+        or (x.opname == "RETURN_VALUE" and before.opname == "LOAD_CONST" and before.argval is None)
+        for before, x in zip(steps[:1] + steps, steps)
+        if x.opname in ("RETURN_VALUE", "RETURN_CONST")
+    }
+    return len(constants) == 2
+
+
 def listed(items: Iterable[Any]) -> list[Any]:
     """Lists each item as it was when it was yielded. A generator may go on to reuse it."""
     import pickle
@@ -183,10 +219,21 @@ def names(function: Any) -> set[str]:
     return {name for code in _codes(function) for name in code.co_names}
 
 
-def named(function: Any) -> list[Any]:
-    """The values that the function names, also as attributes of the project's modules."""
-    own = names(function)
-    found = [function.__globals__[name] for name in own if name in function.__globals__]
+def _instructions(function: Any) -> list[Any]:
+    import dis
+
+    return [each for code in _codes(function) for each in dis.get_instructions(code)]
+
+
+def named(function: Any, exact: bool = False) -> list[Any]:
+    """The values that the function names, also as attributes of the project's modules.
+
+    Unless `exact`, which is slower, a global also counts if only an attribute has its name.
+    """
+    own = loaded = names(function)
+    if exact:
+        loaded = {x.argval for x in _instructions(function) if x.opname in _GLOBAL_LOADS}
+    found = [function.__globals__[name] for name in loaded if name in function.__globals__]
     for each in found:
         if isinstance(each, types.ModuleType) and is_own(each):
             inner = (vars(each)[name] for name in own if name in vars(each))
@@ -194,11 +241,13 @@ def named(function: Any) -> list[Any]:
     return found
 
 
-def reach(start: Any, is_skipped: Callable[[Any], bool] = lambda _: False) -> list[Any]:
+def reach(
+    start: Any, is_skipped: Callable[[Any], bool] = lambda _: False, exact: bool = False
+) -> list[Any]:
     """The function, and those of the project that it may call."""
     found = list(filter(None, [_function(start)]))
     for function in found:
-        values = named(function)
+        values = named(function, exact)
         kinds = [x if isinstance(x, type) else type(x) for x in values]
         values += (x for kind in kinds for c in kind.__mro__ if is_own(c) for x in vars(c).values())
         values = [each for each in values if not (callable(each) and is_skipped(each))]
@@ -254,11 +303,9 @@ class Variables:
 
 def _changes(function: Any, name: str, is_shared: bool) -> bool:
     """Whether the function assigns the variable, or is shared and changes something in place."""
-    import dis
-
     if name not in names(function) and not (name == ENVIRON and "load_dotenv" in names(function)):
         return False
-    steps = [each for code in _codes(function) for each in dis.get_instructions(code)]
+    steps = _instructions(function)
     if any(x.opname in ("STORE_GLOBAL", "STORE_ATTR") and x.argval == name for x in steps):
         return True
     stores = any(x.opname in ("STORE_SUBSCR", "STORE_ATTR", "DELETE_SUBSCR") for x in steps)
