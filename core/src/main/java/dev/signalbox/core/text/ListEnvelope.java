@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The fields around a list in a JSON document. With their usual names, a service reports an error
@@ -24,8 +25,9 @@ public record ListEnvelope(String items, Map<String, Object> fields) {
 
   private static final Pattern NEXT =
       names(
-          "next(page|records)?(token|cursor|link|url|offset|uri)?|next\\.(after|link|href|cursor|offset)");
-  private static final Pattern MORE = names("has(more|next)(pages?|results)?|more|istruncated");
+          "next(page|records)?(token|cursor|link|url|offset|uri)?|next\\.(after|link|href|cursor|offset)|continuationtoken|lastevaluatedkey\\..*");
+  private static final Pattern MORE = 
+      names("has(more|next)(pages?|results)?|more(records)?|istruncated|exceededtransferlimit");
   private static final Pattern DONE = names("done|islast(page)?|endofstream");
   private static final Pattern ERROR_TEXT = names("err(or)?(message|msg|description|text)");
   private static final Pattern CUT = names("incomplete(results|search)|timedout");
@@ -39,7 +41,8 @@ public record ListEnvelope(String items, Map<String, Object> fields) {
   }
 
   private static boolean matches(Pattern names, String path) {
-    return names.matcher(path.toLowerCase(Locale.ROOT).replaceAll("[_@-]", "")).matches();
+    String plain = path.toLowerCase(Locale.ROOT).replaceAll("[_@-]", "").replace(':', '.');
+    return names.matcher(plain).matches();
   }
 
   public static boolean namesNextPage(String path) {
@@ -75,6 +78,8 @@ public record ListEnvelope(String items, Map<String, Object> fields) {
         fields.keySet().stream().anyMatch(path -> path.startsWith("error."))
             || !List.of("", "false", "0").contains(at("error").toString())
             || at("status").toString().matches("(?i)error|fail(ed|ure)?")
+            || Stream.of("code", "status", "statusCode", "status_code")
+                .anyMatch(name -> at(name).toString().matches("(?!404)[45]\\d\\d"))
             || at("success").toString().equals("false")
             || find(ERROR_TEXT, text -> !text.toString().matches("(?i)|ok|success|none|no errors?"))
                 .isPresent();

@@ -154,7 +154,10 @@ final class HttpAttempt {
         context.map(HttpTask.OUTPUTS).values().stream()
             .anyMatch(
                 path -> !path.startsWith(HEADER) && !JsonBody.isOptional(path) && !body.has(path));
-    responses.checkError(body, lacksOutput);
+    boolean lacksAll =
+        context.map(HttpTask.OUTPUTS).values().stream()
+            .noneMatch(path -> body.has(JsonBody.path(path)));
+    responses.checkError(body, lacksOutput, lacksOutput || lacksAll);
     setOutputs(_ -> Optional.of(body));
   }
 

@@ -130,11 +130,32 @@ record JsonBody(JsonNode root, int bytes) {
         fields.put(path, value.booleanValue());
       } else if (value.isIntegralNumber()) {
         fields.put(path, value.longValue());
+      } else if (isLinkList(value) && !path.equals(items)) {
+        fields.put(path + ".next", nextLinkIn(value));
       } else if (value.isValueNode() ? !value.isNull() : !value.isEmpty()) {
         fields.put(path, value.isValueNode() ? value.asText() : ListEnvelope.LIST);
       }
     }
     return new ListEnvelope(items, fields);
+  }
+
+  /** Whether it is a list of links with their relations, as in FHIR and the OGC's APIs. */
+  static boolean isLinkList(JsonNode value) {
+    return !relationOf(value.path(0)).isEmpty();
+  }
+
+  /** Empty on the last page. */
+  static String nextLinkIn(JsonNode links) {
+    return links
+        .valueStream()
+        .filter(link -> relationOf(link).equals("next"))
+        .map(link -> link.path(link.has("href") ? "href" : "url").asText())
+        .findFirst()
+        .orElse("");
+  }
+
+  private static String relationOf(JsonNode link) {
+    return link.path(link.has("rel") ? "rel" : "relation").asText();
   }
 
   /** The paths of all fields outside lists. */

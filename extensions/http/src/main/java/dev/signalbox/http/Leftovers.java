@@ -11,7 +11,10 @@ import java.util.stream.Stream;
 /** Collects what a list's pages say about items that were not read. */
 final class Leftovers {
   private static final List<String> TOTAL_HEADERS =
-      List.of("X-Total-Count", "X-Total", "X-WP-Total");
+      List.of("X-Total-Count", "X-Total", "X-WP-Total", "Content-Range");
+
+  /** What precedes the total in a {@code Content-Range} that does not count bytes. */
+  private static final String ITEM_RANGE = "^(?!bytes)(\\w+ )?\\d+-\\d+/";
 
   private final String items;
   private final String totalField;
@@ -42,7 +45,8 @@ final class Leftovers {
             ? Stream.concat(
                 body.envelope(items).total().map(String::valueOf).stream(),
                 TOTAL_HEADERS.stream()
-                    .flatMap(name -> response.headers().firstValue(name).stream()))
+                    .flatMap(name -> response.headers().firstValue(name).stream())
+                    .map(text -> text.replaceFirst(ITEM_RANGE, "")))
             : Stream.of(body.at(JsonBody.path(totalField)).asText());
     Optional<Long> total =
         texts.filter(text -> text.matches("\\d{1,18}")).map(Long::valueOf).findFirst();

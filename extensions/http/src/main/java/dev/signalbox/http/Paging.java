@@ -222,6 +222,9 @@ final class Paging {
                 (header().isEmpty() ? nextLink(response) : response.headers().firstValue(header()))
                     .orElse(""))
             : body.at(JsonBody.path(field()));
+    if (has("link") && JsonBody.isLinkList(next)) {
+      next = TextNode.valueOf(JsonBody.nextLinkIn(next));
+    }
     if (next.isContainerNode()
         ? next.isEmpty()
         : (next.isNull() || next.isBoolean() || next.asText().isEmpty())) {

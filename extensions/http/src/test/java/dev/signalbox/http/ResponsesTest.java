@@ -63,6 +63,9 @@ class ResponsesTest {
                   new String(exchange.getRequestBody().readAllBytes(), UTF_8)));
       String reply = replies.isEmpty() ? "404" : replies.removeFirst().strip();
       exchange.getResponseHeaders().add("ETag", "\"v1\"");
+      if (reply.contains("RANGE")) {
+        exchange.getResponseHeaders().add("Content-Range", "0-0/25");
+      }
       if (reply.equals("403")) {
         exchange.getResponseHeaders().add("X-RateLimit-Remaining", "0");
         exchange.getResponseHeaders().add("X-RateLimit-Reset", "1");
@@ -169,6 +172,17 @@ class ResponsesTest {
     pages.cursor=header:ETag pages.param=c | {'d': [1]}; {'d': [2]}; {'d': []}            | [1,2]   | ``
     ``                           | {'d': [1], '_shards': {'failed': 1}}                   | [1]     | _shards.failed
     ``                           | {'d': [1], 'offset': 'itr1/rec1'}                      | [1]     | offset
+    ``                           | {'d': [1], 'link': [{'relation': 'next', 'url': '/2'}]} | [1]    | link.next
+    ``                           | {'d': [1], 'links': [{'rel': 'self', 'href': '/1'}]}   | [1]     | ``
+    pages.link=l                 | {'d': [1], 'l': [{'rel': 'self', 'href': '/1'}, {'rel': 'next', 'href': '/2'}]}; {'d': [2], 'l': [{'rel': 'prev', 'href': '/1'}]} | [1,2] | ``
+    ``                           | {'d': [1], 'continuationToken': 'x'}                   | [1]     | continuationToken
+    ``                           | {'d': [1], 'LastEvaluatedKey': {'id': {'S': 'x'}}}     | [1]     | LastEvaluatedKey
+    ``                           | {'d': [1], 'exceededTransferLimit': true}              | [1]     | exceededTransferLimit
+    ``                           | {'d': [1], 'info': {'more_records': true}}             | [1]     | more_records
+    ``                           | {'d': [1], 'hydra:view': {'hydra:next': '/2'}}         | [1]     | hydra:next
+    ``                           | {'d': [1], 'RANGE': 0}                                 | [1]     | total of 25
+    pages.page=p query.p=1       | {'d': [1]}; {'d': [], 'code': 429}                     | [1]     | reports an error
+    pages.page=p query.p=1       | {'d': [1]}; {'d': [], 'code': 404}                     | [1]     | ``
     error=none                   | {'d': [1], 'errors': [{'message': 'partly'}]}          | [1]     | ``
     ``                           | {'d': ['Köln']}                                        | ["Köln"] | ``
     """)
@@ -248,6 +262,14 @@ class ResponsesTest {
     assertThat(
             run("outputs.a=header:etag outputs.b=header:Link? outputs.c=data.id? outputs.d=data"))
         .endsWith("a:=\"\\\"v1\\\"\"\nb:=null\nc:=null\nd:=null\n");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"outputs.n=data.n?, true", "outputs.n=data.n? outputs.s=status, false"})
+  void anErrorInPlaceOfAllOptionalFieldsIsAWarning(String settings, boolean warns)
+      throws Exception {
+    replies.add("{'status': 'error', 'error': 'timed out'}");
+    assertThat(run(settings).contains("http.error-body")).isEqualTo(warns);
   }
 
   @Test
