@@ -70,6 +70,7 @@ public final class TableLoad implements AutoCloseable {
   /** The condition for the rows of the run's window; empty in other modes. */
   private String window = "";
 
+  private final boolean lacksSchema;
   private boolean open;
 
   /** Fails if the table cannot be written as the job asks. */
@@ -84,7 +85,10 @@ public final class TableLoad implements AutoCloseable {
     this.replacement = Replacement.of(session, target);
     this.appends = new AppendLog(session, target, policy.order());
     Catalog catalog = new Catalog(session);
-    if (!catalog.hasSchema(target)) {
+    // In the other products, a schema is a whole database.
+    boolean creates = session.product() == Product.POSTGRES || session.product() == Product.DUCKDB;
+    lacksSchema = !catalog.hasSchema(target);
+    if (lacksSchema && !creates) {
       throw CopyErrors.invalid(
           "the schema %s does not exist in the data source"
               .formatted(Quoting.quote(String.join(".", target.qualifier()))));
@@ -183,6 +187,10 @@ public final class TableLoad implements AutoCloseable {
     }
     open = true;
     replacement.begin();
+    if (lacksSchema) {
+      replacement.createSchema();
+      notes.add("The schema " + Quoting.quote(target.schema()) + " was created.");
+    }
     boolean rekeyed = dropOutdatedKey();
     if (rekeyed) {
       String key = spec.keys().isEmpty() ? "dropped" : "set to " + String.join(", ", spec.keys());

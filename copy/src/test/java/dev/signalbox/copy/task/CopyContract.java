@@ -90,6 +90,18 @@ abstract class CopyContract {
     assertThat(sql("select * from v")).containsExactly("[1,7]");
   }
 
+  @ParameterizedTest
+  @EnumSource(names = {"REPLACE", "APPEND"})
+  void aMissingSchemaIsCreatedUnlessItIsADatabase(Mode mode) throws Exception {
+    if (this instanceof DuckDbCopyTest || this instanceof PostgresCopyTest) {
+      copies.copy(MEMORY, "select 1 id", into(url, "marts.t", mode));
+      assertThat(sql("select * from marts.t")).containsExactly("[1]");
+    } else {
+      assertThatThrownBy(() -> copies.copy(MEMORY, "select 1 id", into(url, "marts.t", mode)))
+          .hasMessageContaining("does not exist");
+    }
+  }
+
   @Test
   void replaceFollowsTheColumnsOfTheResult() throws Exception {
     copy("select 1 a", Mode.REPLACE);

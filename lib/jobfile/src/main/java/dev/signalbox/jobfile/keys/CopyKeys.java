@@ -44,7 +44,7 @@ public final class CopyKeys {
       INTO.key(
               "table",
               Type.text(NAME_BYTES_MAX),
-              "`TABLE` or `SCHEMA.TABLE`. It is created if it does not exist.")
+              "`TABLE` or `SCHEMA.TABLE`. It is created if it does not exist, and so is its schema in PostgreSQL and DuckDB.")
           .from(to -> to.copy.table());
   private static final Key<Target, String> SCHEMA =
       INTO.key(
