@@ -61,6 +61,26 @@ record Comparison(TypedValue left, TypedValue right) {
     return order.isPresent() && operator.accepts(order.getAsInt());
   }
 
+  /** Says why the result does not depend on the values, if a user is unlikely to expect that. */
+  Optional<String> hazard(Condition.Operator operator) throws ExpressionException {
+    if (operator.isEquality()) {
+      return Optional.of("a list never equals a single value; test one item, or aggregate them")
+          .filter(_ -> isListAndValue(left, right) || isListAndValue(right, left));
+    }
+    // A test for a high value is usually meant to be false if there is no value.
+    TypedValue lower = operator.accepts(-1) ? left : right;
+    return (lower.isNullOrEmpty() && order().isEmpty())
+        ? Optional.of("an empty value is not below any limit; give it a default, as in ${NAME:-0}")
+        : Optional.empty();
+  }
+
+  private static boolean isListAndValue(TypedValue list, TypedValue value) {
+    return list.type() == ValueType.JSON
+        && list.text().startsWith("[")
+        && !value.isNullOrEmpty()
+        && !value.text().strip().startsWith("[");
+  }
+
   boolean areEqual() {
     if (hasNull()) {
       return Stream.of(left, right)

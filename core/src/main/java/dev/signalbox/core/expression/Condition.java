@@ -125,6 +125,30 @@ public sealed interface Condition {
             () -> new ExpressionException(Quoting.quote(text) + " is neither true nor false"));
   }
 
+  /** The first {@link Comparison#hazard} among the comparisons that {@link #holds} makes. */
+  default Optional<String> hazard(Resolver names) throws ExpressionException {
+    if (this instanceof Not(Condition inner)) {
+      return inner.hazard(names);
+    }
+    if (!(this instanceof Binary(Operator operator, Condition left, Condition right))) {
+      return Optional.empty();
+    }
+    if (operator.compares()) {
+      // A job may compare a list with its own default, to see whether it has one.
+      return (operator.isEquality() && (left.hasDefault() || right.hasDefault()))
+          ? Optional.empty()
+          : new Comparison(left.value(names), right.value(names)).hazard(operator);
+    }
+    Optional<String> first = left.hazard(names);
+    return (first.isEmpty() && left.holds(names) == (operator == Operator.AND))
+        ? right.hazard(names)
+        : first;
+  }
+
+  private boolean hasDefault() {
+    return this instanceof Reference(Expression own) && own.fallback() != null;
+  }
+
   /** Evaluates the condition, treating any comparison or test of a missing value as false. */
   default boolean holdsIfPresent(Resolver names) throws ExpressionException {
     return switch (this) {

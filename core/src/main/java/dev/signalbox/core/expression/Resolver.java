@@ -149,6 +149,16 @@ public final class Resolver {
     return Condition.parse(condition, expressions).holds(this);
   }
 
+  /** Says why a comparison in the condition is probably not what its author meant. */
+  public Optional<String> hazardOf(String condition) {
+    try {
+      return Condition.parse(condition, expressions).hazard(this);
+    } catch (ExpressionException e) {
+      // Evaluating the condition reports this.
+      return Optional.empty();
+    }
+  }
+
   /** Like {@link #holds}, but a comparison or a test of a missing parameter is false. */
   public boolean holdsIfPresent(String condition) throws ExpressionException {
     return Condition.parse(condition, expressions).holdsIfPresent(this);

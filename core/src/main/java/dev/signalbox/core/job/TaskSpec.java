@@ -47,6 +47,9 @@ public record TaskSpec(
   /** The name of the task that a job's failure hook becomes. */
   public static final String FAILURE_HOOK = "on-failure";
 
+  public static final String BEFORE_HOOK = "before";
+  public static final String ALWAYS_HOOK = "always";
+
   public TaskSpec {
     Bounds.requireName("task", name);
     needs = Bounds.copy(needs);

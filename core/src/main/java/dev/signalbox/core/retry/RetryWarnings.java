@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -79,6 +80,10 @@ final class RetryWarnings {
         WarningCode.RETRY_STALE_RESULT,
         "reused although their set-up runs again, so whatever they put into its resource is missing",
         trial.beforeTeardown());
+    add(
+        WarningCode.RETRY_STALE_RESULT,
+        "reused although a later hook has run; if that undoes it, retry the whole run, and use tears-down instead of hooks",
+        results.keySet().stream().filter(name -> mayBeUndone(name, results)).toList());
     for (Basis.Aspect aspect : Basis.Aspect.values()) {
       List<String> names = new ArrayList<>();
       results.forEach(
@@ -93,6 +98,17 @@ final class RetryWarnings {
         WarningCode.RETRY_STALE_RESULT,
         "skipped now, but the effects of an earlier success remain",
         names(trial.dropped().stream()));
+  }
+
+  /** Whether the task is a reused hook {@code before}, whose job has a hook that may clean up. */
+  private boolean mayBeUndone(String name, Map<String, Reuse.Result> results) {
+    int index = ("." + name).endsWith("." + TaskSpec.BEFORE_HOOK) ? base.spec().indexOf(name) : -1;
+    return index >= 0
+        && Objects.requireNonNull(results.get(name)).kind() == Reuse.Kind.SUCCEEDED
+        && Stream.of(TaskSpec.FAILURE_HOOK, TaskSpec.ALWAYS_HOOK)
+            .map(hook -> base.spec().indexOf(base.taskSpec(index).sibling(hook)))
+            .filter(hook -> hook >= 0 && !base.task(hook).attempts().isEmpty())
+            .anyMatch(hook -> !base.taskSpec(hook).action().kind().equals("notify"));
   }
 
   /**

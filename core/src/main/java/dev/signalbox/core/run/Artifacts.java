@@ -13,6 +13,9 @@ import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.validation.Engines;
 import dev.signalbox.core.value.ResultFiles;
+import dev.signalbox.core.job.PathPattern;
+import dev.signalbox.core.warning.Warning;
+import dev.signalbox.core.warning.WarningCode;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -66,6 +69,31 @@ public final class Artifacts {
     Artifacts walk = new Artifacts(run);
     walk.visitUpstream(IntStream.range(0, run.tasks().size()).boxed().toList(), true);
     return walk.depths;
+  }
+
+  /** Artifacts arrive in the working directory, while assets keep their place above it. */
+  static Optional<Warning> misplaced(Run run, int task) {
+    TaskSpec reader = run.taskSpec(task);
+    String directory = subdirectory(reader);
+    if (directory.isEmpty()) {
+      return Optional.empty();
+    }
+    return wantedBy(run, reader, upstreamOf(run, task)).stream()
+        .map(artifact -> run.spec().indexOf(artifact.task()))
+        .filter(writer -> writer >= 0 && subdirectory(run.taskSpec(writer)).isEmpty())
+        .flatMap(writer -> run.taskSpec(writer).files().artifacts().stream())
+        .filter(path -> (PathPattern.of(path) + "/").startsWith(directory + "/"))
+        .findFirst()
+        .map(
+            path ->
+                WarningCode.FILE_MISPLACED.of(
+                    "the artifact %s arrives in the workdir, as %s/%1$s; give both tasks the same workdir"
+                        .formatted(path, directory)));
+  }
+
+  private static String subdirectory(TaskSpec task) {
+    String workspace = task.files().workspace();
+    return workspace.isEmpty() ? "" : PathPattern.of(workspace).toString();
   }
 
   /** The upstream artifacts that the task's {@code artifacts-from} selects. */

@@ -298,6 +298,10 @@ public final class RunRules {
         && failsBy(task, LoopHazards.skippedItem(run, task, context))) {
       return true;
     }
+    if (!(verdict instanceof Triggers.Verdict.Wait)
+        && failsBy(task, Triggers.hazard(run, task, context))) {
+      return true;
+    }
     switch (verdict) {
       case Triggers.Verdict.Start start -> start(task);
       case Triggers.Verdict.Skip(String why, boolean absorbs) ->

@@ -45,6 +45,7 @@ public final class StrictRuns {
     List<Warning> all = new ArrayList<>(PythonHazards.of(run, task));
     LoopHazards.overwritten(run, task).ifPresent(all::add);
     LoopHazards.mixedRows(run, task).ifPresent(all::add);
+    Artifacts.misplaced(run, task).ifPresent(all::add);
     return all;
   }
 

@@ -9,12 +9,15 @@ import dev.signalbox.core.job.TaskGraph;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.TriggerRule;
+import dev.signalbox.core.warning.Warning;
+import dev.signalbox.core.warning.WarningCode;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -162,6 +165,25 @@ public final class Triggers {
     } catch (ExpressionException e) {
       return new Verdict.Fail(ErrorCode.TASK_CONDITION_FAILED.message(texts.invalidCondition(e)));
     }
+  }
+
+  /** The warning for a task whose condition has just decided whether it starts. */
+  static Optional<Warning> hazard(Run run, int task, RunContext context) {
+    String condition = run.taskSpec(task).when().condition();
+    if (condition.isEmpty()
+        || !context.rules().flow().recordsWarnings()
+        || References.selectsItems(run.taskSpec(task))
+        || awaitsState(run, task, context)
+        || !byRule(run, task).equals(START)) {
+      return Optional.empty();
+    }
+    return context
+        .resolver(run, task)
+        .hazardOf(condition)
+        .map(
+            why ->
+                WarningCode.CONDITION_INCOMPARABLE.of(
+                    "in %s, %s".formatted(Bounds.cut(condition, CONDITION_CHARS_MAX), why)));
   }
 
   public static Verdict byRule(Run run, int task) {

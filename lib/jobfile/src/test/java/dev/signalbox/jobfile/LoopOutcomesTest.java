@@ -3,6 +3,7 @@ package dev.signalbox.jobfile;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.expression.ExpressionException;
+import dev.signalbox.core.job.Blob;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.queue.Labels;
 import dev.signalbox.core.queue.QueueCommand;
@@ -113,6 +114,62 @@ class LoopOutcomesTest {
             Values outputs = Values.NONE.with("ids", TypedValue.ofJson(value));
             jobs.end(jobs.running().getFirst(), Outcome.exited(0).with(outputs));
           }
+          finish(_ -> 0);
+        });
+  }
+
+  /** The output is JSON, or empty as for a query without rows. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = ';',
+      textBlock =
+          """
+      tasks.a.x < 10                       ; ''             ; true
+      10 >= tasks.a.x                      ; ''             ; true
+      !(tasks.a.x <= 10)                   ; ''             ; true
+      tasks.a.x > 20 || tasks.a.x < 10     ; ''             ; true
+      tasks.a.x < 10                       ; 20             ; false
+      tasks.a.x > 0                        ; ''             ; false
+      ${tasks.a.x:-0} < 10                 ; ''             ; false
+      tasks.a.x != "" && tasks.a.x < 10    ; ''             ; false
+      tasks.a.x == "" || tasks.a.x < 10    ; ''             ; false
+      tasks.a.x == "bad"                   ; ["bad", "bad"] ; true
+      0 != tasks.a.x                       ; [0, 0]         ; true
+      tasks.a.x == "bad"                   ; "bad"          ; false
+      tasks.a.x != ""                      ; [1]            ; false
+      tasks.a.x != "[]"                    ; [1]            ; false
+      ${tasks.a.x:-none} != "none"         ; [1]            ; false
+      """)
+  void aComparisonThatCannotHoldWarns(String condition, String output, boolean warns) {
+    TypedValue value = output.isEmpty() ? TypedValue.untyped("") : TypedValue.ofJson(output);
+    assertWarns(
+        warns,
+        "condition.incomparable",
+        "a: {script: x}, b: {needs: a, if: '%s', script: x}".formatted(condition),
+        () -> {
+          jobs.end("a", Outcome.exited(0).with(Values.NONE.with("x", value)));
+          finish(_ -> 0);
+        });
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "., app/rates.csv, app, true",
+    "., app, app, true",
+    "app, app/rates.csv, app, false",
+    "., rates.csv, app, false",
+    "., application/rates.csv, app, false",
+    "app, rates.csv, ., false"
+  })
+  void anArtifactThatArrivesBelowItsOwnPathWarns(
+      String from, String artifact, String to, boolean warns) {
+    assertWarns(
+        warns,
+        "file.misplaced",
+        "a: {script: x, workdir: %s, artifacts: [%s]}, b: {needs: a, workdir: %s, script: x}"
+            .formatted(from, artifact, to),
+        () -> {
+          jobs.end("a", Outcome.exited(0).withArtifacts(new Blob("ab".repeat(32), 1)));
           finish(_ -> 0);
         });
   }

@@ -13,6 +13,8 @@ import dev.signalbox.core.warning.WarningCode;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class RunWarningsTest {
   private JobDriver driver = new JobDriver();
@@ -53,6 +55,21 @@ class RunWarningsTest {
         .containsExactly("task a: first", "task b: second");
     driver.exit("c", 1);
     assertThat(driver.retry(Selection.ALL).warnings()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"always, true", "on-failure, true", "after, false"})
+  void aRetryWarnsIfAHookMayHaveUndoneTheFirst(String hook, boolean warns) {
+    driver.submit(
+        "{version: 2, hooks: {before: {script: x}, %s: {script: x}}, tasks: {a: {script: x}}}"
+            .formatted(hook));
+    driver.succeed("before");
+    driver.exit("a", 1);
+    driver.running().forEach(driver::succeed);
+
+    assertThat(driver.retry(Selection.UNFINISHED).warnings())
+        .hasSize(warns ? 1 : 0)
+        .allMatch(text -> text.contains("tears-down"));
   }
 
   @Test

@@ -50,7 +50,7 @@ public final class JobKeys {
   private static final Type<Object> HOOK = TaskKeys.HOOK.type();
   public static final Key<Void, Object> BEFORE_HOOK =
       HOOK_NAMES.key(
-          "before",
+          TaskSpec.BEFORE_HOOK,
           HOOK,
           "Runs first. If it fails, the other tasks are skipped, except those that also run after failures.");
   public static final Key<Void, Object> AFTER_HOOK =
@@ -58,7 +58,7 @@ public final class JobKeys {
   public static final Key<Void, Object> FAILURE_HOOK =
       HOOK_NAMES.key(TaskSpec.FAILURE_HOOK, HOOK, "Runs after the tasks if any has failed.");
   public static final Key<Void, Object> ALWAYS_HOOK =
-      HOOK_NAMES.key("always", HOOK, "Runs last, regardless of the outcome.");
+      HOOK_NAMES.key(TaskSpec.ALWAYS_HOOK, HOOK, "Runs last, regardless of the outcome.");
 
   public static final KeyTable<byte[]> BINARY_ASSET = new KeyTable<>("binaryAsset");
   public static final Key<byte[], String> BASE64 =
