@@ -157,7 +157,8 @@ final class HttpAttempt {
     boolean lacksAll =
         context.map(HttpTask.OUTPUTS).values().stream()
             .noneMatch(path -> body.has(JsonBody.path(path)));
-    responses.checkError(body, lacksOutput, lacksOutput || lacksAll);
+    // A job that gets some of its fields, such as a state, may handle the error itself.
+    responses.checkError(body, lacksOutput && lacksAll, lacksAll);
     setOutputs(_ -> Optional.of(body));
   }
 

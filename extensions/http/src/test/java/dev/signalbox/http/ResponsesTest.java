@@ -273,6 +273,14 @@ class ResponsesTest {
   }
 
   @Test
+  void aJobThatReadsAnErrorMayHandleIt() throws Exception {
+    replies.add("{'state': 'failed', 'result': null, 'error': 'disk'}");
+    assertThat(run("outputs.state=state outputs.url=result.url")).contains("url:=null");
+    replies.add("{'data': null, 'errors': [{'message': 'denied'}]}");
+    assertThat(run("outputs.id=data.id outputs.e=errors.0.message?")).contains("e:=\"denied\"");
+  }
+
+  @Test
   void aFieldMayBeNamedLikeAHeader() throws Exception {
     replies.add("{'header:id': 5}");
     assertThat(run("outputs.id=header:id")).endsWith("id:=5\n");
