@@ -31,6 +31,7 @@ import dev.signalbox.server.store.history.HistoryArchive;
 import dev.signalbox.server.store.history.HistoryConfig;
 import dev.signalbox.server.worker.LocalWorker;
 import dev.signalbox.wire.BackupText;
+import dev.signalbox.wire.doctor.Checks;
 import dev.signalbox.worker.user.DefaultDatabases;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -67,6 +68,9 @@ final class RecoveryProgram {
       and in a secured cluster with --join-token.
       Never start the old servers again.
       """;
+
+  private static final String EARLIER_STATE =
+      "Task state is as old, so an append to another database may double rows. Start with --worker.slots 0, and check signalbox state for %s.\n";
 
   private static final String EARLIER_SECURITY =
       """
@@ -340,12 +344,15 @@ final class RecoveryProgram {
   private static String describe(State state) {
     long running =
         state.runs().values().stream().filter(run -> run.state() == RunState.RUNNING).count();
+    List<String> jobsWithState =
+        state.taskStates().all().stream().map(each -> each.key().job()).distinct().toList();
     return """
     The last recorded change was at %s. There are %d registered jobs, %d running and %d queued runs.
     What the old cluster accepted after that is lost.
     %sRunning tasks become LOST, and start again if they have retries.
     Queued runs and missed schedules will start, even if the old cluster has run them since.
-    New run ids start at %s.
+    %sNew run ids start at %s.
+    Start the server with its earlier --retention, or it may delete old runs.
     """
         .formatted(
             Instant.ofEpochMilli(state.clockMs()).truncatedTo(ChronoUnit.SECONDS),
@@ -353,6 +360,7 @@ final class RecoveryProgram {
             running,
             state.liveRuns() - running,
             state.auth().authority().isPresent() ? EARLIER_SECURITY : "",
+            jobsWithState.isEmpty() ? "" : EARLIER_STATE.formatted(Checks.some(jobsWithState)),
             new RunId(state.nextRun() + Recovery.SKIPPED_IDS));
   }
 

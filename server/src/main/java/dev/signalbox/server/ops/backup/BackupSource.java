@@ -8,11 +8,14 @@ import dev.signalbox.api.v1.BackupSummary;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Assets;
 import dev.signalbox.core.job.Blob;
+import dev.signalbox.core.job.Datasource;
 import dev.signalbox.core.run.Artifacts;
 import dev.signalbox.core.run.Attempt;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunCodec;
 import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.run.RunState;
+import dev.signalbox.core.run.TaskRef;
 import dev.signalbox.core.state.StateCodec;
 import dev.signalbox.files.BlobPort;
 import dev.signalbox.files.Download;
@@ -32,6 +35,7 @@ import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -44,6 +48,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -57,6 +63,7 @@ public record BackupSource(
     AuditBackup audit) {
   private static final Logger LOG = LoggerFactory.getLogger(BackupSource.class);
   private static final int RUNS_PER_PAGE = 500;
+  private static final Duration REPORT_WAIT = Duration.ofSeconds(5);
 
   /**
    * Writes a backup. Only one runs at a time, because a process can hold the database's lock only
@@ -142,10 +149,44 @@ public record BackupSource(
             StandardOpenOption.READ,
             StandardOpenOption.WRITE)) {
       acquire(lock, waiting);
+      awaitReports();
       writeState(parts, used);
       writeFile(database, pieces(parts, BackupPart.Builder::setDatabase));
       writeFile(Path.of(database + ".wal"), pieces(parts, BackupPart.Builder::setDatabaseLog));
     }
+  }
+
+  /**
+   * A program releases the database before its end and its watermark are recorded. One that only
+   * reads, or waits for this backup, does not end, so the wait is short.
+   */
+  private void awaitReports() throws IOException {
+    List<TaskRef> open =
+        replica.read(
+            state -> state.runs().values().stream().flatMap(BackupSource::programsOf).toList());
+    long untilNs = System.nanoTime() + REPORT_WAIT.toNanos();
+    try {
+      while (System.nanoTime() < untilNs && open.stream().anyMatch(this::isLive)) {
+        Thread.sleep(50);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IOException("the server is stopping", e);
+    }
+  }
+
+  private static Stream<TaskRef> programsOf(Run run) {
+    return IntStream.range(0, run.state() == RunState.RUNNING ? run.tasks().size() : 0)
+        .filter(task -> run.task(task).live().isPresent())
+        .filter(task -> Datasource.usesDefault(run.taskSpec(task)))
+        .mapToObj(task -> new TaskRef(run.id().value(), task));
+  }
+
+  private boolean isLive(TaskRef ref) {
+    return replica
+        .read(state -> state.run(new RunId(ref.run())))
+        .flatMap(run -> run.task(ref.task()).live())
+        .isPresent();
   }
 
   /**

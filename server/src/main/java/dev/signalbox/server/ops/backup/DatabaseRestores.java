@@ -8,10 +8,14 @@ import dev.signalbox.api.v1.UploadDatabaseRequest;
 import dev.signalbox.api.v1.UploadDatabaseResponse;
 import dev.signalbox.core.auth.NamespacePolicy;
 import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.job.Datasource;
+import dev.signalbox.core.job.FullName;
+import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.server.rpc.ApiErrors;
 import dev.signalbox.server.rpc.OperationTable;
 import dev.signalbox.server.rpc.ServiceException;
+import dev.signalbox.wire.doctor.Checks;
 import dev.signalbox.worker.user.DefaultDatabases;
 import io.grpc.Channel;
 import java.io.IOException;
@@ -19,6 +23,7 @@ import java.io.InputStream;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -119,11 +124,23 @@ final class DatabaseRestores {
       LOG.info("event=database-restored namespace={} detail=\"{}\"", namespace, detail);
       return RestoreDatabaseResponse.newBuilder()
           .setServer(holder.others().self())
-          .setDetail(detail)
+          .setDetail(detail + "\n" + warningOfState(namespace))
           .build();
     } catch (IOException e) {
       throw failed(e);
     }
+  }
+
+  private String warningOfState(String namespace) {
+    List<String> jobs =
+        holder.replica().jobs().all().stream()
+            .filter(job -> namespace.isEmpty() || FullName.namespace(job.name()).equals(namespace))
+            .filter(job -> job.spec().allTasks().stream().anyMatch(Datasource::usesDefault))
+            .map(RegisteredJob::name)
+            .filter(job -> holder.replica().read(state -> state.taskStates().hasJob(job)))
+            .toList();
+    return "Task state, datasets and watchers have not gone back, so later runs skip what was loaded after the backup. Backfill or retry those runs"
+        + (jobs.isEmpty() ? "." : ", and correct signalbox state for " + Checks.some(jobs) + ".");
   }
 
   private String owner(String namespace) {

@@ -111,6 +111,36 @@ public class BackupTest {
   }
 
   @Test
+  void aBackupHasTheWatermarkOfItsRowsAndRestoresNameIt() throws Exception {
+    String file = temp.resolve("b").toString();
+    Path job =
+        Files.writeString(
+            temp.resolve("load.yaml"),
+            """
+            version: 2
+            state: {last: "0"}
+            sql: |
+              create table t as select 40 + 2 as id;
+              from t;
+              select sleep_ms(4000);
+              select max(id) as "values.last" from t;
+            """);
+    try (TestServer server = TestServer.embedded(temp.resolve("data"))) {
+      ClusterClient cli = ClusterClient.of(server);
+      cli.succeeds("job", "apply", job.toString());
+      String token = cli.succeeds("submit", "load").strip();
+      Await.until("it has the database", () -> cli.succeeds("fetch", token).contains("42"));
+      cli.succeeds("backup", file);
+      assertThat(cli.succeeds("backup", "restore-database", file, "--shared"))
+          .contains("signalbox state for load");
+    }
+
+    Launcher.Result restored = restore(Path.of(file), temp.resolve("restored"));
+
+    assertThat(restored.out()).contains("0 running", "signalbox state for load");
+  }
+
+  @Test
   @Tag("exhaustive")
   void aBackupThatIsAbandonedWhileItWaitsBlocksNoOther() throws Exception {
     try (TestServer server = TestServer.embedded(temp.resolve("data"))) {
