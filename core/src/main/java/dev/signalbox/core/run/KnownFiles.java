@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -83,6 +84,9 @@ public record KnownFiles(
   /** A list that no task needs must fit the outputs of a pod, and not fill the state. */
   private static final int UNWANTED_BYTES_MAX = 1_000;
 
+  private static final Pattern WRITES_FILE =
+      Pattern.compile("(?i)\\b((?<!similar\\s)to\\s+['$]|into\\s+outfile\\b)");
+
   /** Empty if the task has no locations. {@code watched} gives the pattern of the job's watcher. */
   public static Optional<KnownFiles> of(Run run, int task, Supplier<String> watched) {
     TaskSpec own = run.taskSpec(task);
@@ -129,7 +133,7 @@ public record KnownFiles(
     return !earlier && !own.fanOut().isOfItem() && own.parent().isEmpty();
   }
 
-  /** An upstream load after which a script or Python can run before the task starts. */
+  /** An upstream load after which a program can write files before the task starts. */
   public static Optional<TaskSpec> loadBeforeProgram(TaskGraph tasks, int task) {
     BitSet upstream = tasks.upstream(task);
     BitSet programs = new BitSet();
@@ -149,7 +153,8 @@ public record KnownFiles(
   private static boolean isProgram(TaskSpec task) {
     return task.action() instanceof Action.Command
         || task.action() instanceof Action.Script
-        || task.action() instanceof Action.PythonProgram;
+        || task.action() instanceof Action.PythonProgram
+        || (task.action() instanceof Action.Sql sql && WRITES_FILE.matcher(sql.text()).find());
   }
 
   private static void addUpstream(Run run, int task, KnownFiles known) {
@@ -182,8 +187,10 @@ public record KnownFiles(
                 Reads reads = loads(run.taskSpec(at)) ? known.loaded : known.seen;
                 Optional.of(list).filter(matters).ifPresent(reads.lists::add);
                 outputs.text(PATTERN).ifPresent(reads.patterns::add);
-              } else if (moves(own) && isRetry(run) && loads(run.taskSpec(at))) {
-                // The reused load is from release 0.6, which kept no list.
+              } else if (moves(own)
+                  && loads(run.taskSpec(at))
+                  && (isRetry(run) || run.taskSpec(at).container().isNone())) {
+                // The load is from release 0.6, which kept no list.
                 known.seen.patterns.add(Location.textsOf(run.taskSpec(at)).getFirst());
               }
             });

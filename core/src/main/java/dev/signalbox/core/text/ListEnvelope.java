@@ -26,7 +26,7 @@ public record ListEnvelope(String items, Map<String, Object> fields) {
   private static final Pattern NEXT =
       names(
           "next(page|records)?(token|cursor|link|url|offset|uri)?|next\\.(after|link|href|cursor|offset)|continuationtoken|lastevaluatedkey\\..*");
-  private static final Pattern MORE = 
+  private static final Pattern MORE =
       names("has(more|next)(pages?|results)?|more(records)?|istruncated|exceededtransferlimit");
   private static final Pattern DONE = names("done|islast(page)?|endofstream");
   private static final Pattern ERROR_TEXT = names("err(or)?(message|msg|description|text)");

@@ -36,15 +36,15 @@ final class PathChecks {
   static Optional<String> warning(TaskSpec task, Resolver resolver) throws ExpressionException {
     Optional<String> warning = destroys(task) ? emptyFilter(task, resolver) : sharedFile(task);
     for (String path : paths(task)) {
+      boolean isTarget =
+          task.action() instanceof Action.Extension own && path.equals(own.settings().get("to"));
       for (EmptyName name : EmptyName.in(path, resolver)) {
-        if (destroys(task) && name.isNull()) {
+        if (destroys(task) && name.isNull() && !isTarget) {
           throw new ExpressionException(name.message());
         }
         warning = Optional.of(WarningCode.PATH_EMPTY_VALUE.prefix() + name.message() + ".");
       }
       // A target directory always ends with a slash.
-      boolean isTarget =
-          task.action() instanceof Action.Extension own && path.equals(own.settings().get("to"));
       if (hasEmptyItem(task)
           && path.matches(isTarget ? "(?s).*//.*" : "(?s).*([/:]\\*.*|//.*|[/:])")) {
         String text =

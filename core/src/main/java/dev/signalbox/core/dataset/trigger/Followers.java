@@ -5,6 +5,7 @@ import dev.signalbox.core.dataset.DatasetsChanged;
 import dev.signalbox.core.dataset.FailureLimit;
 import dev.signalbox.core.dataset.Hold;
 import dev.signalbox.core.failure.Failure;
+import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.machine.Step;
 import dev.signalbox.core.registry.JobRegistry;
 import dev.signalbox.core.retry.Work;
@@ -14,7 +15,6 @@ import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.schedule.DataWindow;
 import dev.signalbox.core.schedule.Plan;
 import dev.signalbox.core.schedule.Tick;
-import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.warning.WarningCode;
 import java.util.List;
 

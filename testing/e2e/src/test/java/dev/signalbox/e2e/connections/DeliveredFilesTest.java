@@ -299,7 +299,7 @@ class DeliveredFilesTest {
           blank: {script: 'echo name= >>"$SIGNALBOX_VALUES"; echo names:=[null] >>"$SIGNALBOX_VALUES"'}
           none: {needs: find, transfer: {from: "box:in/${tasks.find.name}/", to: "box:none/"}}
           star: {needs: find, load: "box:in/*/${tasks.find.name}*.csv", into: {file: "box:star.csv"}}
-          moved: {needs: blank, transfer: {from: "box:old/${tasks.blank.name}/", to: "box:moved/", move: true}}
+          moved: {needs: [blank, find], transfer: {from: "box:old/${tasks.blank.name}/", to: "box:moved/${tasks.find.name}/", move: true}}
           item: {needs: blank, for-each: "${tasks.blank.names}", transfer: {from: "box:in/${each}/", to: "box:item/"}}
           nested:
             needs: find
