@@ -150,7 +150,7 @@ class Call:
         return next((x for x in shared if _digest.of_file(x) != produced[x]), "")
 
     def _only_deletes(self) -> bool:
-        texts = _variables.texts(_variables.reach(self.options.inner))
+        texts = _variables.texts(_variables.reach(self.options.inner, exact=True))
         texts.update(each for each in self.given if isinstance(each, str))
         return any(map(_is_deletion, texts)) and "insert" not in str(texts).lower()
 
