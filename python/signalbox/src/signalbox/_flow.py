@@ -221,11 +221,23 @@ class TaskDecorator:
         if name.startswith("__"):
             raise AttributeError(name)
         module = importlib.import_module("signalbox.task")
-        if hasattr(module, name):
+        if name in vars(module):
             return getattr(module, name)
         # Imported only now, because it loads `typing`, which would slow down every task.
         method = getattr(importlib.import_module("signalbox._keys").TaskTypes, name, None)
-        return method.__get__(self) if method else getattr(module, name)
+        if not method:
+            raise AttributeError(f"module 'signalbox.task' has no attribute {name!r}")
+
+        def define(*settings: object, **keys: object) -> Any:
+            if len(settings) != 1:
+                key = name.replace("_", "-")
+                raise JobError(
+                    f'task.{name} takes one dictionary with the keys of "{key}"'
+                    f" in a job file, as in task.{name}({{...}}, retries=2)"
+                )
+            return method(self, *settings, **keys)
+
+        return define
 
     def _define(self, kind: str, keys: dict[str, object]) -> Any:
         return builder(f"task.{kind}").define(kind, keys)

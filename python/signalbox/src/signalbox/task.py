@@ -373,7 +373,9 @@ class _Decorator(ModuleType):
     def __getattr__(self, name: str) -> Any:
         # Asks the package for the decorator that this module has replaced.
         decorator = sys.modules["signalbox"].__getattr__("task")
-        if name not in vars(type(decorator)) or name == "__getattr__":
+        # The task types of extensions are known once the compiler is loaded.
+        types = getattr(sys.modules.get("signalbox._keys"), "TaskTypes", type(decorator))
+        if name not in {**vars(types), **vars(type(decorator))} or name == "__getattr__":
             raise AttributeError(f"module {self.__name__!r} has no attribute {name!r}")
         return getattr(decorator, name)
 

@@ -55,6 +55,8 @@ class Arguments(_typed.Encoder):
                 shown = is_outside or is_simple or (is_constant and self.encode(value) == value)
                 self.params[name] = self.tracer.constant(value, lenient=True) if shown else COMPUTED
                 needs_more = not is_outside
+                if whole is not None and whole._tag == "outside" and whole._use:
+                    self.call.setdefault("sql", {})[name] = whole._use
             if needs_more:
                 exact[name] = value
         for name, value in exact.items():
@@ -92,13 +94,19 @@ class Arguments(_typed.Encoder):
         plain = self.tracer.constant(value, lenient=True)
         return plain if isinstance(plain, str) and plain not in optional else separate(plain)
 
-    def _input(self, reference: str, any_name: bool = True) -> str:
-        """Returns the name of the argument that holds `reference`, adding one if necessary."""
+    def _input(self, reference: str, any_name: bool = True, use: str = "") -> str:
+        """Returns the name of the argument that holds `reference`, adding one if necessary.
+
+        Each `use` of a query's output has its own argument, as one may make a list of its row.
+        """
         for name, each in self.params.items():
-            if each == reference and (any_name or name.startswith(PART)):
+            is_same = each == reference and self.call.get("sql", {}).get(name, "") == use
+            if is_same and (any_name or name.startswith(PART)):
                 return name
         name = f"{PART}{sum(each.startswith(PART) for each in self.params)}"
         self.params[name] = reference
+        if use:
+            self.call.setdefault("sql", {})[name] = use
         return name
 
     def encode(self, value: Any) -> Any:
@@ -152,7 +160,8 @@ class Arguments(_typed.Encoder):
             )
         if tag in ("result", "outside"):
             self.sources |= {operands[0].name} if operands and operands[0] else set()
-            return tagged("outside", self._input(self.tracer.written(value, True)))
+            use = value._use or "value" * _is_of_query(value)
+            return tagged("outside", self._input(self.tracer.written(value, True), use=use))
         if tag == "param":
             text = self.tracer.written(value)
             hint = self._hint(value._hint, value._path)
@@ -170,7 +179,8 @@ class Arguments(_typed.Encoder):
         if tag == "variable":
             if id(value) in self._variables:
                 return tagged(tag, self._variables.index(id(value)))
-            return tagged("item", self._input(f"${{params.{operands[0].param}}}"))
+            use = "value" * _is_of_query(value)
+            return tagged("item", self._input(f"${{params.{operands[0].param}}}", use=use))
         if tag == "comprehension":
             self._variables.append(id(operands[1]))
             items, _, tests, element = self.encode(list(operands))
@@ -221,6 +231,18 @@ def _is_result(value: Value) -> bool:
     while value._tag in ("field", "fields", "unpack"):
         value = value._operands[0]
     return value._tag == "each" or (value._tag == "result" and bool(value._operands[0].task))
+
+
+def _is_of_query(value: Any) -> bool:
+    """Whether the value is a query's column, or only selects from columns."""
+    if not isinstance(value, Value):
+        return False
+    if value._tag == "variable":
+        return _is_of_query(value._operands[0].items)
+    if value._tag == "outside" and value._use:
+        return True
+    selects = value._tag in ("outside", "rows", "zip") and bool(value._inputs)
+    return selects and all(map(_is_of_query, value._inputs))
 
 
 def _is_outside(value: Value | None) -> bool:

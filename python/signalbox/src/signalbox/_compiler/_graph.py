@@ -213,6 +213,7 @@ class Tracer(Notation):
         keys = {"python": self.locate(task), **task.keys}
         if _sources.enclosing(task.function):
             arguments = _sources.local_arguments(task.function, arguments)
+        arguments = _maps.with_uses(task.function, arguments)
         hint = hints(task.function).get("return")
         if lists:
             keys["for_each"], items = _maps.loop(self, task, lists)

@@ -25,6 +25,7 @@ from unittest import mock
 from signalbox import _compile, _keys
 from signalbox._flow import Job, JobError, Task, finished
 from signalbox._runtime import _exchange, _expressions, _outputs, _release05, _sharing, _variables
+from signalbox._runtime._sql_outputs import SqlEvaluator, with_lists
 from signalbox._runtime._typed import tagged
 
 from . import _directories, _gates, _graph, _hazards, _maps, _parameters, _sources
@@ -86,7 +87,7 @@ class _Probe(Arguments):
         return super()._node(value)
 
 
-class _ProbeReader(_expressions.Evaluator):
+class _ProbeReader(SqlEvaluator):
     objects: list[object]
     results: Mapping[str, Any]
 
@@ -367,7 +368,8 @@ class _Run:
         values = ChainMap(self.values, {"each": "${each}"})
         params = self._params(probe.written(), Resolver(values, self.params))
         call = _expressions.settings(params)
-        reader = _ProbeReader(str(home), params, call.get("nodes", []))
+        params = with_lists(None, params, call.get("sql", {}), str(home))
+        reader = _ProbeReader(str(home), params, call)
         reader.objects, reader.results = probe.objects, self.outcome.results
         return reader.decode(call["arguments"]["value"])
 

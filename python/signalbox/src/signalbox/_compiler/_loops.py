@@ -61,6 +61,9 @@ class Loop:
         """Ends the body, and returns a placeholder for the list of each iteration's `element`."""
         own = self.tracer
         own.guards = ()
+        if self.item._use:
+            # The body reads a field of its item, which no letter or key has.
+            self.items = _maps.used_as(self.items, self.item._use)
         if self.steps() and own.version == 1:
             raise JobError("in version 1, only TASK.map(ITEMS) runs a task for each item")
         if self.steps() and element is not _NOTHING:

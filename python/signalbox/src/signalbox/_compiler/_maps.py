@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import ast
 import inspect
 import re
 from collections.abc import Callable, Mapping
@@ -10,7 +11,7 @@ from typing import TYPE_CHECKING, Any
 from signalbox._flow import JobError, Task
 from signalbox._runtime import _exchange, _outputs, _typed
 
-from . import _parameters
+from . import _parameters, _sources
 from ._references import Value, hints, inside, is_list, is_union, item_type
 
 if TYPE_CHECKING:
@@ -57,7 +58,8 @@ def mapped_arguments(function: Callable[..., Any], arguments: Mapping[str, Any])
         raise JobError(
             f"{function.__name__}.map() needs an argument that is a list of what its parameter"
             f" takes, and cannot tell that of {', '.join(possible or arguments)}. Annotate the"
-            " parameters and results, or write [TASK(item, other) for item in ITEMS]"
+            ' parameters and results, pass the rows of a query as RESULT.column("NAME"), or write'
+            " [TASK(item, other) for item in ITEMS]"
         )
     return certain or possible
 
@@ -67,6 +69,40 @@ def unknown(function: Any, arguments: Mapping[str, Any], mapped: list[str]) -> l
     others = arguments.keys() - {*mapped, *hints(function)}
     values = {name: arguments[name] for name in others if isinstance(arguments[name], Value)}
     return sorted(name for name, each in values.items() if is_list(each._hint) is None)
+
+
+def used_as(value: Any, use: str) -> Any:
+    """Copies a query's column, with a use that `_sql_outputs` describes. Keeps other values."""
+    if not isinstance(value, Value) or value._use != "column":
+        return value
+    found = Value(value._tag, *value._operands, path=value._path)
+    found._use = use
+    return found
+
+
+def with_uses(function: Any, arguments: Mapping[str, Any]) -> dict[str, Any]:
+    """Marks the columns that the task's function takes as lists."""
+    marked = dict(arguments)
+    for name, value in arguments.items():
+        if isinstance(value, Value) and value._use == "column":
+            hint = hints(function).get(name)
+            if is_list(hint) or (hint is None and _iterates(function, name)):
+                marked[name] = used_as(value, "list" if hint else "iterated")
+    return marked
+
+
+def _iterates(function: Any, name: str) -> bool:
+    """Whether the function iterates over or counts its argument, and never tests its type."""
+    tree = _sources.definition(_exchange.undecorated(function))
+    uses = set()
+    for node in ast.walk(tree) if tree else ():
+        if isinstance(node, (ast.For, ast.comprehension)) and getattr(node.iter, "id", "") == name:
+            uses.add("iter")
+        if isinstance(node, ast.Call) and node.args and getattr(node.args[0], "id", "") == name:
+            uses.add(ast.unparse(node.func).rpartition(".")[2])
+    iterates = uses & {"enumerate", "iter", "len", "list", "set", "sorted", "tuple", "zip"}
+    joins = "join" in uses and f".join({name})" in ast.unparse(tree or ast.Pass())
+    return bool(iterates or joins) and not uses & {"isinstance", "type"}
 
 
 def loop(
@@ -128,7 +164,7 @@ def exact_items(tracer: Tracer, items: Value) -> Any:
 
 def _as_result(tracer: Tracer, items: Any) -> Any:
     is_result = isinstance(items, Value) and items._tag == "result" and items._operands[0].task
-    return items if is_result else tracer.compute("items", items)
+    return items if is_result else tracer.compute("items", used_as(items, "loop"))
 
 
 def _exactly(tracer: Tracer, items: Any) -> tuple[Any, Any]:

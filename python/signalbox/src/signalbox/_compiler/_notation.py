@@ -42,6 +42,21 @@ class Notation:
         names = (result._operands[0].name for _, result in self._computed.values())
         return {name for name in names if f"${{tasks.{name}." in text}
 
+    def has_columns(self: Any, step: Step) -> bool:
+        """Whether the task's outputs are typed columns, which have no brackets with one row."""
+        is_typed = dashed({**self.defaults, **step.keys}).get("typed-values", True)
+        return self.version > 1 and "sql" in step.keys and not step.mapped and bool(is_typed)
+
+    def column(self, method: Value, args: Any, kwargs: Any) -> Value:
+        """Compiles `RESULT.column("NAME")`, which is a list for any number of rows."""
+        if not method._use or kwargs or [type(each) for each in args] != [str]:
+            raise JobError(
+                'column("NAME") reads the output "values.NAME" of a task.sql that has no for_each.'
+                " It needs job version 2"
+            )
+        step = method._operands[0]
+        return Value("rows", Value("result", step, path=step.path("result"))[args[0]], hint=list)
+
     def mark(self, value: Value) -> str:
         if id(value) not in self._markers:
             self._markers[id(value)] = f"${{signalbox.{len(self.marked)}}}"

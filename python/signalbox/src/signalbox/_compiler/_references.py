@@ -151,6 +151,8 @@ class Value:
     """For an iterator: [the loop that created it] until it is consumed, and then []."""
     _nullable: Value | None = None
     """For a parameter that is empty if omitted: the same parameter, but None if omitted."""
+    _use = ""
+    """For a query's output: its use, as in `_sql_outputs`. For a loop's item, that of its list."""
 
     def __init__(
         self,
@@ -190,7 +192,11 @@ class Value:
         if step and not step.task:
             if not is_name:
                 self._refuse()
-            return Value("outside", step, path=f"tasks.{step.name}.{name}")
+            found = Value("outside", step, path=f"tasks.{step.name}.{name}")
+            found._use = "column" if name != "state" and tracer().has_columns(step) else ""
+            return found
+        if self._tag == "variable" and isinstance(name, str) and (by_key or not hasattr(str, name)):
+            self._use = "rows"
         if self._tag == "outside" and is_name and (by_key or not hasattr(dt.datetime, name)):
             return Value("outside", *self._operands, self, name, path=f"{self._path}.{name}")
         hint = _field_type(self._hint, name) if is_name else None
@@ -224,6 +230,8 @@ class Value:
         return bool(is_list(hint)) or self._tag == "result" and isinstance(name, str)
 
     def __call__(self, *args: object, **kwargs: object) -> Any:
+        if self._tag == "outside" and self._path.endswith(".column") and len(self._operands) == 1:
+            return tracer().column(self, args, kwargs)
         if self._tag not in ("field", "fields", "outside") or len(self._operands) < 2:
             self._refuse()
         owner, name = self._operands[-2:] if self._tag == "outside" else self._operands[:2]

@@ -56,8 +56,14 @@ def _arguments(
 ) -> dict[str, Any]:
     call = settings(params)
     exact = call.get("arguments", {})
+    kind = Evaluator
+    if "sql" in call:
+        from . import _sql_outputs
+
+        kind = _sql_outputs.SqlEvaluator
+        params = _sql_outputs.with_lists(function, params, call["sql"], home)
     converted = _exchange.arguments(function, params, home, exact)
-    evaluator = Evaluator(home, params, call.get("nodes", []))
+    evaluator = kind(home, params, call)
     plain = {}
     if is_plain and exact:
         from . import _release05
@@ -150,10 +156,10 @@ def _conforms(hint: Any, value: Any) -> bool:
 
 
 class Evaluator(Decoder):
-    def __init__(self, home: str, params: Mapping[str, list[str]], nodes: list[Any]) -> None:
+    def __init__(self, home: str, params: Mapping[str, list[str]], call: Mapping[str, Any]) -> None:
         super().__init__(home)
         self.params = params
-        self.nodes = nodes
+        self.nodes: list[Any] = call.get("nodes", [])
         self.values: dict[int, Any] = {}
         self.variables: dict[int, Any] = {}
 
@@ -248,7 +254,9 @@ class Evaluator(Decoder):
         return values
 
     def read_zip(self, lists: Any) -> Any:
-        values = self.decode(lists)
+        return self.zipped(self.decode(lists))
+
+    def zipped(self, values: list[Any]) -> Any:
         if any(isinstance(each, str) for each in values):
             raise TypeError("cannot map over a str")
         values = [list(each) for each in values]
@@ -272,9 +280,13 @@ class Evaluator(Decoder):
     def read_variable(self, number: int) -> Any:
         return self.variables[number]
 
+    def items(self, data: Any) -> Any:
+        """Decodes a value that is iterated over."""
+        return self.decode(data)
+
     def read_comprehension(self, items: Any, variable: int, tests: list[Any], element: Any) -> Any:
         found, before = [], set(self.values)
-        for item in self.decode(items):
+        for item in self.items(items):
             self.variables[variable] = item
             if all(self.decode(each) for each in tests):
                 found.append(self.decode(element))

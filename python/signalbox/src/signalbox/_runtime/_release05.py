@@ -56,7 +56,7 @@ def arguments(
     """The plain form of the arguments that contain results, if release 0.5 could pass them."""
     call = _expressions.settings(params)
     found: dict[str, Any] = {}
-    evaluator = _expressions.Evaluator(home, params, call.get("nodes", []))
+    evaluator = _expressions.Evaluator(home, params, call)
     for name, data in call.get("arguments", {}).items():
         form, own = json.loads(params[name][1]), dict(params)
         if form == _expressions.COMPUTED:

@@ -81,6 +81,7 @@ public enum WarningCode {
   PYTHON_LOOP_CONTINUED("python.loop-continued", "a loop of a Python job has continued after a failed item, which Python's would not", "check the order of the results; to stop at a failure, set `strict` or use [steps](../guides/steps.md)"),
   PYTHON_LOST_VALUE("python.lost-value", "a part of a Python task's result does not reach later tasks", "return a type that keeps it"),
   PYTHON_NOT_INSTALLED("python.not-installed", "the requirements are installed, but the project itself could not be", "correct the project's build, as the message says"),
+  PYTHON_ONE_ROW("python.one-row", "a Python job has used the letters or keys of a query's only row, where several rows would be a list", "write `RESULT.column(\"NAME\")` for the rows, or `str()` or `dict()` for the one value"),
   PYTHON_OTHER_INDEX("python.other-index", "uv has installed from another index than `PIP_INDEX_URL`", "give uv's variable the same index, or unset one of them"),
   PYTHON_PASSED_AS_PATH("python.passed-as-path", "a function's text is too long for an output, so tasks that are not Python functions get a file's path", "read that JSON file, or write the text to a file in `artifacts`"),
   PYTHON_SHARED_FILE("python.shared-file", "a Python task has written a file in its own or a temporary directory that another task names", "return its `Path`, or list it in `artifacts`"),

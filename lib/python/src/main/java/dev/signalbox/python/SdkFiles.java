@@ -13,6 +13,7 @@ public final class SdkFiles {
           "_outputs",
           "_release05",
           "_sharing",
+          "_sql_outputs",
           "_typed",
           "_typed_tables",
           "_variables");
