@@ -105,13 +105,12 @@ public final class ParquetFile {
    * The query for the rows of all files, by their names in messages.
    *
    * @param numbered whether a last column has the position of each row's file
-   * @param evolves whether a file may have more or fewer columns than the others
+   * @param narrow gets the files that lack columns which others have
    */
   public static String query(
-      Session duckDb, Map<String, Path> files, boolean numbered, boolean evolves)
+      Session duckDb, Map<String, Path> files, boolean numbered, Set<String> narrow)
       throws SQLException, IOException {
-    List<String> queries = new ArrayList<>();
-    List<String> widest = List.of();
+    ParquetColumns columns = new ParquetColumns(duckDb);
     // A file without rows often has other types, because its writer had no values to go by.
     Set<Path> empty = new HashSet<>();
     for (Path file : files.size() > 1 ? files.values() : List.<Path>of()) {
@@ -123,35 +122,24 @@ public final class ParquetFile {
     if (empty.size() == files.size()) {
       empty.remove(files.values().iterator().next());
     }
-    int position = -1;
     for (Map.Entry<String, Path> file : files.entrySet()) {
-      ParquetFile parquet = new ParquetFile(duckDb, file.getValue());
+      if (!empty.contains(file.getValue())) {
+        columns.add(file.getKey(), new ParquetFile(duckDb, file.getValue()).query());
+      }
+    }
+    Map<String, String> widened = columns.widened();
+    widened.keySet().stream().filter(columns::lacksColumns).forEach(narrow::add);
+    List<String> queries = new ArrayList<>();
+    int position = 0;
+    for (String file : files.keySet()) {
+      String query = widened.get(file);
+      if (query != null) {
+        queries.add(
+            numbered
+                ? "select *, %d::bigint as _signalbox_file from (%s)".formatted(position, query)
+                : query);
+      }
       position++;
-      if (empty.contains(file.getValue())) {
-        continue;
-      }
-      queries.add(
-          numbered
-              ? "select *, %d::bigint as _signalbox_file from (%s)"
-                  .formatted(position, parquet.query())
-              : parquet.query());
-      if (files.size() > 1) {
-        // DuckDB would convert to a common type, which can round.
-        List<String> own =
-            duckDb.strings(
-                "select column_name || ' ' || column_type from (describe "
-                    + queries.getLast()
-                    + ") where column_name <> '_signalbox_file' order by 1",
-                List.of());
-        boolean fits =
-            evolves ? (own.containsAll(widest) || widest.containsAll(own)) : own.equals(widest);
-        if (!fits && queries.size() > 1) {
-          throw CopyErrors.invalid(
-              "earlier files and %s have different columns: %s"
-                  .formatted(file.getKey(), List.of(widest, own)));
-        }
-        widest = own.size() > widest.size() ? own : widest;
-      }
     }
     return numbered
         ? "select * exclude (_signalbox_file), _signalbox_file from (" + union(queries) + ")"

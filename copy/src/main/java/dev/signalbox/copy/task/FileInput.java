@@ -219,8 +219,12 @@ final class FileInput {
       throw CopyErrors.invalid(
           "the files are Parquet, so remove the keys for text files from \"load\". \"types\" can name only partition columns");
     }
-    return ParquetFile.query(
-        duckDb, contents(), !constants.isEmpty(), format.keys().isOn(Name.HIVE));
+    Set<String> narrow = new TreeSet<>();
+    String query = ParquetFile.query(duckDb, contents(), !constants.isEmpty(), narrow);
+    if (!format.keys().isOn(Name.HIVE)) {
+      checkColumns(narrow);
+    }
+    return query;
   }
 
   RowSource withConstants(RowSource rows) {

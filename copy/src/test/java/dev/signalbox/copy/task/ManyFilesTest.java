@@ -16,6 +16,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Patterns, JSON arrays and written workbooks. */
 @Tag("slow")
@@ -69,10 +71,50 @@ class ManyFilesTest {
         .hasMessageContaining("1.csv: it has the columns [id, b]");
     assertThatThrownBy(() -> load(".json", "[{'a': 1}]", "[{'a': 2},"))
         .hasMessageContaining("1.json: line 1 is not valid JSON");
-    copies.export(Copies.MEMORY, "select 1 as a", "1.parquet");
+    copies.export(Copies.MEMORY, "select 9007199254740993 as a", "1.parquet");
     copies.export(Copies.MEMORY, "select 0.5::double as a", "2.parquet");
     assertThatThrownBy(() -> load(".parquet"))
-        .hasMessageContaining("2.parquet have different columns");
+        .hasMessageContainingAll("1.parquet", "2.parquet", "different columns");
+  }
+
+  /** An empty result is a rejection. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiterString = " => ",
+      quoteCharacter = '`',
+      textBlock =
+          """
+          1 a => 2 a, 'x' b => [1,null] [2,'x']
+          1 a, null::int b => 2 a, 'x' b => [1,null] [2,'x']
+          date '2026-01-31' a => null::int a => ['2026-01-31'] [null]
+          null::int a => null::varchar a => [null] [null]
+          1 a => 0.5::double A => [1.0] [0.5]
+          1::int a => 9007199254740993 a => [1] [9007199254740993]
+          {'x': 1} a => {'x': 2, 'y': 3} a => ['{\\'x\\':1,\\'y\\':null}'] ['{\\'x\\':2,\\'y\\':3}']
+          {'x': 9007199254740993} a => {'x': 0.5::double} a => ``
+          1 a, 1 b => 2 a, 2 c => ``
+          1 a => true a => ``
+          1 a => 'x' a => ``
+          timestamp '2026-01-31' a => timestamptz '2026-01-31' a => ``
+          """)
+  void parquetColumnsAreMatchedByNameAndWidenedWithoutLoss(String one, String two, String rows)
+      throws Exception {
+    String copy = "copy (select %s) to '%s'";
+    copies.sql(Copies.MEMORY, copy.formatted(one, dir.resolve("1.parquet")));
+    copies.sql(Copies.MEMORY, copy.formatted(two, dir.resolve("2.parquet")));
+    if (rows.isEmpty()) {
+      assertThatThrownBy(() -> load(".parquet")).hasMessageContaining("different columns");
+    } else {
+      assertThat(String.join(" ", load(".parquet"))).isEqualTo(rows);
+    }
+  }
+
+  @Test
+  void aNewerParquetFileThatLacksAColumnIsAWarning() throws Exception {
+    copies.export(Copies.MEMORY, "select 1 as a, 'x' as b", "1.parquet");
+    copies.export(Copies.MEMORY, "select 2 as a", "2.parquet");
+    assertThat(load(".parquet")).containsExactly("[1,'x']", "[2,null]");
+    assertThat(copies.log()).containsPattern("Warning.*2.parquet lacks columns");
   }
 
   @Test
