@@ -1,8 +1,11 @@
 package dev.signalbox.copy.file;
 
+import dev.signalbox.copy.table.InputGuards;
 import dev.signalbox.core.job.FileFormat;
 import dev.signalbox.core.job.FileKind;
 import dev.signalbox.core.job.JobOrigin;
+import dev.signalbox.core.text.Quoting;
+import dev.signalbox.core.warning.WarningCode;
 import dev.signalbox.tabular.FileLayout;
 import dev.signalbox.tabular.Line;
 import dev.signalbox.tabular.Lines;
@@ -24,6 +27,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,9 +44,15 @@ final class ManyFiles {
   private final Map<String, Integer> filePositions = new HashMap<>();
   private String current = "";
 
+  /** The warnings about renamed JSON fields, with their files. */
+  private final Map<String, String> renamed = new LinkedHashMap<>();
+
+  private final boolean json;
+
   ManyFiles(Map<String, Path> files, FileKind kind, FileFormat format, JobOrigin origin)
       throws IOException {
     spreadsheet = kind == FileKind.XLSX;
+    json = kind.isJson();
     for (Map.Entry<String, Path> file : files.entrySet()) {
       current = file.getKey();
       filePositions.put(current, filePositions.size());
@@ -117,7 +127,7 @@ final class ManyFiles {
 
   /** Each different note once, with the first file to which it applies. */
   List<String> notes() {
-    Map<String, String> first = new LinkedHashMap<>();
+    Map<String, String> first = new LinkedHashMap<>(renamed);
     tables.forEach((file, table) -> table.notes().forEach(note -> first.putIfAbsent(note, file)));
     return first.entrySet().stream()
         .map(note -> note.getKey() + " (" + note.getValue() + ")")
@@ -144,6 +154,8 @@ final class ManyFiles {
     private final Iterator<Map.Entry<String, TextRows>> rest = tables.entrySet().iterator();
     private @Nullable Lines open;
     private int[] targets = {};
+    private final long[] filled = new long[names.size()];
+    private long rows;
 
     @Override
     public @Nullable Line next() throws IOException {
@@ -156,13 +168,31 @@ final class ManyFiles {
             file.getValue().names().stream()
                 .mapToInt(name -> Objects.requireNonNull(positions.get(name)))
                 .toArray();
+        if (json && rows >= InputGuards.REQUIRED_ROWS) {
+          findRenamed();
+        }
         open = file.getValue().open();
         row = open.next();
       }
       return row == null ? null : arranged(row);
     }
 
+    /** Finds the fields that all earlier rows have, and that give way to a new one. */
+    private void findRenamed() {
+      boolean adds = IntStream.of(targets).anyMatch(at -> filled[at] == 0);
+      for (int at = 0; adds && at < filled.length; at++) {
+        if (filled[at] == rows && !IntStream.of(targets).boxed().toList().contains(at)) {
+          renamed.putIfAbsent(
+              WarningCode.COPY_MISSING_COLUMN.prefix()
+                  + "a file has a new field, and lacks %s, which is NULL in its rows."
+                      .formatted(Quoting.quote(names.get(at))),
+              current);
+        }
+      }
+    }
+
     private Line arranged(Line row) {
+      rows++;
       String[] texts = new String[names.size()];
       Line.Form[] forms = new Line.Form[names.size()];
       Arrays.fill(texts, "");
@@ -170,6 +200,7 @@ final class ManyFiles {
       for (int at = 0; at < targets.length; at++) {
         texts[targets[at]] = row.texts()[at];
         forms[targets[at]] = row.forms()[at];
+        filled[targets[at]] += row.forms()[at] == Line.Form.NULL ? 0 : 1;
       }
       return new Line(row.number(), texts, forms);
     }

@@ -31,13 +31,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /**
  * Makes a table follow its source while it keeps its rows: it adds columns, and changes types. Old
  * values pass the same conversions as new ones, so none changes unnoticed.
  */
 final class Evolution {
+  private static final String WARNING = WarningCode.COPY_MISSING_COLUMN.prefix() + "column ";
+
   private final Session session;
   private final CopyOrder order;
   private final TableName target;
@@ -268,21 +269,30 @@ final class Evolution {
     if (!missing.isEmpty()) {
       missing.removeAll(ExistingTable.defaulted(session, target));
     }
-    return Stream.concat(
-            notes.stream(),
-            missing.stream()
-                .map(
-                    name ->
-                        missingColumn(order)
-                            + Quoting.quote(name)
-                            + " is not in the result, so it is NULL in new rows."))
-        .toList();
+    boolean adds = sources.stream().anyMatch(source -> column(source).isEmpty());
+    List<String> all = new ArrayList<>(notes);
+    for (String name : missing) {
+      all.add(
+          (adds && isAlwaysFilled(name) ? WARNING : missingColumn(order))
+              + Quoting.quote(name)
+              + " is not in the result, so it is NULL in new rows.");
+    }
+    return all;
+  }
+
+  /** If such a field disappears while another appears, it has probably been renamed. */
+  private boolean isAlwaysFilled(String name) throws SQLException {
+    String query = "select count(*) from %s having count(*) = count(%s) and count(*) >= %d";
+    return order.kind().filter(FileKind::isJson).isPresent()
+        && !session
+            .string(
+                query.formatted(
+                    session.quote(target), session.quote(name), InputGuards.REQUIRED_ROWS))
+            .isEmpty();
   }
 
   /** Starts the note of a missing column. It is no warning for JSON, which omits empty fields. */
   static String missingColumn(CopyOrder order) {
-    return order.kind().filter(FileKind::isJson).isPresent()
-        ? "Column "
-        : WarningCode.COPY_MISSING_COLUMN.prefix() + "column ";
+    return order.kind().filter(FileKind::isJson).isPresent() ? "Column " : WARNING;
   }
 }

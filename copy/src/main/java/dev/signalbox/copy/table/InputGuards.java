@@ -28,6 +28,9 @@ public final class InputGuards {
       WarningCode.COPY_MISSING_HISTORY.prefix()
           + "the table was empty, but the task's state has advanced, so earlier rows may be missing. To start over, run \"signalbox state clear JOB TASK\".";
 
+  /** A JSON field is not optional if at least so many rows have it, and none lacks it. */
+  public static final int REQUIRED_ROWS = 10;
+
   private InputGuards() {}
 
   /** Whether the task's state says that the table should have earlier rows. */
