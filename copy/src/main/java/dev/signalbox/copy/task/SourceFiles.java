@@ -204,7 +204,8 @@ final class SourceFiles implements Closeable {
             keys.get(Name.DECRYPT),
             keys.get(Name.MEMBER),
             keys.get(Name.EXPAND_MAX),
-            allowsNone())
+            allowsNone(),
+            false)
         .unpack(
             file,
             zip,

@@ -158,7 +158,12 @@ final class RcloneStore implements FileStore {
     try {
       return call("list", checked(directory).replaceFirst("/$", ""), options).path("list");
     } catch (Failure e) {
-      if (directory.isEmpty() || e.exitCode != EXIT_NO_DIRECTORY) {
+      // Some FTP servers answer MLSD for a missing directory with 501, and rclone knows only 550.
+      boolean missing =
+          e.exitCode == EXIT_NO_DIRECTORY
+              || (backend == Backend.FTP
+                  && String.valueOf(e.getMessage()).contains("ListJSON: 501 "));
+      if (directory.isEmpty() || !missing) {
         throw e;
       }
       // A mistyped share or container must not look like a day without files.

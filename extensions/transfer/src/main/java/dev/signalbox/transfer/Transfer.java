@@ -2,6 +2,7 @@ package dev.signalbox.transfer;
 
 import dev.signalbox.core.job.IfExists;
 import dev.signalbox.core.job.ListedFile;
+import dev.signalbox.core.job.PathPattern;
 import dev.signalbox.core.run.KnownFiles;
 import dev.signalbox.core.warning.WarningCode;
 import dev.signalbox.spi.connection.Delivery;
@@ -64,7 +65,8 @@ final class Transfer {
             context.text(TransferTask.DECRYPT).orElse(""),
             context.text(TransferTask.MEMBER).orElse(""),
             context.text(TransferTask.EXPAND_MAX).orElse(""),
-            context.flag(TransferTask.ALLOW_EMPTY));
+            context.flag(TransferTask.ALLOW_EMPTY),
+            moves);
   }
 
   void run() throws IOException {
@@ -175,7 +177,7 @@ final class Transfer {
 
   private String target(String name) {
     return to.location().path()
-        + (to.isDirectory() ? name + (encrypt.isEmpty() ? "" : ".pgp") : "");
+        + (to.isDirectory() ? PathPattern.of(name) + (encrypt.isEmpty() ? "" : ".pgp") : "");
   }
 
   /** Returns the files for which the step has succeeded. */

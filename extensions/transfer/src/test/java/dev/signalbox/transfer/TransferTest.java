@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.signalbox.core.access.Connection;
+import dev.signalbox.core.job.ListedFile;
 import dev.signalbox.core.text.TextPatches;
 import dev.signalbox.spi.connection.FileStore.Item;
 import dev.signalbox.spi.connection.OpenLocation;
@@ -27,6 +28,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -190,6 +193,40 @@ class TransferTest {
     }
 
     assertThat(storedChars / checks).as("of a list with 60,000").isLessThan(1_500);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"*.csv, true, scan.pdf", "*.csv, false, ''", "*.*, true, ''", "*.tsv, false, a.csv"})
+  void membersThatAreDeletedUnreadOrAllSkippedAreAWarning(String member, String move, String named)
+      throws Exception {
+    try (var zip = new ZipOutputStream(Files.newOutputStream(box.resolve("a.zip")))) {
+      for (String name : List.of("a.csv", "scan.pdf", "~$a.xlsx")) {
+        zip.putNextEntry(new ZipEntry(name));
+      }
+    }
+    var settings = new TreeMap<>(Map.of("from", "box:*.zip", "to", "box:out/", "unzip", "true"));
+    settings.putAll(Map.of("member", member, "move", move, "allow-empty", "true"));
+
+    TaskProgram.run("transfer", context(settings));
+
+    assertThat(Files.readAllLines(directory.resolve("outputs")))
+        .filteredOn(line -> line.contains("file.skipped-members"))
+        .hasSize(named.isEmpty() ? 0 : 1)
+        .allMatch(line -> line.contains(named));
+    assertThat(box.resolve("out/~$a.xlsx")).doesNotExist();
+  }
+
+  /** In a bucket, in//a.csv and in/a.csv are two files. */
+  @Test
+  void aListedVersionKeepsTheSpellingOfItsPath() throws Exception {
+    try (OpenLocation in = context(Map.of()).source("box:in/")) {
+      String version = in.stat("in//a.csv").orElseThrow().listedVersion();
+      String list = "[" + new ListedFile("box:in//a.csv", "/a.csv", version).json() + "]";
+      TaskProgram.run("transfer", context(Map.of("from", list, "to", "box:out/", "move", "true")));
+    }
+
+    assertThat(log.toString(StandardCharsets.UTF_8))
+        .contains("to box:out/a.csv", "Deleted box:in//a.csv");
   }
 
   @Test

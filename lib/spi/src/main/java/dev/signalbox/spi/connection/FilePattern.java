@@ -14,6 +14,10 @@ import java.util.TreeMap;
  */
 final class FilePattern {
   static final String PARTIAL = ".signalbox-partial-";
+
+  /** Matches the name of the file that Microsoft Office keeps beside an open document. */
+  static final String OFFICE_LOCK = "~\\$[^/]*\\.(?i:xls|doc|ppt)[xmb]?";
+
   private static final String ANY_DEPTH = "**";
 
   private final FileStore store;

@@ -86,7 +86,7 @@ public record OpenLocation(Location location, FileStore store) implements Closea
     return file.path().substring(location.path().split("[*?]", 2)[0].lastIndexOf('/') + 1);
   }
 
-  /** Finds the matches, and logs those that it leaves out as unfinished uploads. */
+  /** Finds the matches, and logs those that it leaves out as unfinished uploads or locks. */
   public List<Item> find(Consumer<String> log) throws IOException {
     boolean anySuffix =
         store.settleMs().isPresent() && (isDirectory() || location.path().endsWith("*"));
@@ -94,6 +94,8 @@ public record OpenLocation(Location location, FileStore store) implements Closea
     for (Item file : matches()) {
       if (anySuffix && file.name().matches("(?is).*\\.(part|partial|filepart|tmp|crdownload)")) {
         log.accept("Skipped " + text(file.path()) + ", whose suffix marks an unfinished upload.");
+      } else if (file.name().matches(FilePattern.OFFICE_LOCK) && !location.path().contains("~$")) {
+        log.accept("Skipped " + text(file.path()) + ", the lock file of an open document.");
       } else {
         files.add(file);
       }

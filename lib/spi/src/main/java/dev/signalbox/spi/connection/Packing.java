@@ -5,6 +5,7 @@ import dev.signalbox.core.job.FileKind;
 import dev.signalbox.core.job.PathPattern;
 import dev.signalbox.core.text.ByteSizes;
 import dev.signalbox.core.text.Quoting;
+import dev.signalbox.core.warning.WarningCode;
 import dev.signalbox.spi.connection.Delivery.Content;
 import dev.signalbox.spi.connection.FileStore.Item;
 import dev.signalbox.spi.net.CallFailure;
@@ -15,6 +16,7 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Decrypts and unzips files, within a limit on how much they expand.
@@ -23,9 +25,15 @@ import java.util.List;
  * @param member a pattern for the members of an archive; empty for all
  * @param expandMax a size; empty for the default
  * @param allowsNone whether an archive may have no member that matches
+ * @param moves whether the archive is deleted afterwards
  */
 public record Packing(
-    FileScope scope, String decrypt, String member, String expandMax, boolean allowsNone) {
+    FileScope scope,
+    String decrypt,
+    String member,
+    String expandMax,
+    boolean allowsNone,
+    boolean moves) {
   private static final long EXPANSION_MAX = 100;
   private static final long ALWAYS_ALLOWED_BYTES = 1L << 30;
 
@@ -60,7 +68,11 @@ public record Packing(
       save(content, copy);
       try (ZipArchive zip = CallFailure.during(subject, () -> new ZipArchive(copy))) {
         String directory = file.name().substring(0, file.name().lastIndexOf('/') + 1);
-        for (Item each : CallFailure.during(subject, () -> members(zip, limit))) {
+        List<Item> chosen = CallFailure.during(subject, () -> members(zip, limit));
+        if (chosen.size() < zip.members().size() && (moves || chosen.isEmpty())) {
+          warnOfSkipped(file, zip.members(), Set.copyOf(chosen));
+        }
+        for (Item each : chosen) {
           sink.add(
               directory + each.path(),
               new Content(() -> named(subject, zip.read(each), limit), each.size(), id, false));
@@ -69,6 +81,27 @@ public record Packing(
     } finally {
       Files.deleteIfExists(copy);
     }
+  }
+
+  private void warnOfSkipped(SelectedFile file, List<Item> all, Set<Item> chosen) {
+    scope
+        .log()
+        .accept(
+            WarningCode.FILE_SKIPPED_MEMBERS.prefix()
+                + "%d of the %d members of %s do not match %s, such as %s, and %s."
+                    .formatted(
+                        all.size() - chosen.size(),
+                        all.size(),
+                        file.location(),
+                        Quoting.quote(member),
+                        all.stream()
+                            .filter(each -> !chosen.contains(each))
+                            .limit(5)
+                            .map(Item::path)
+                            .toList(),
+                        moves
+                            ? "the move deletes them without a copy"
+                            : "nothing is read from it"));
   }
 
   private List<Item> members(ZipArchive zip, long limit) throws IOException {

@@ -101,7 +101,11 @@ public final class Selection implements Closeable {
       first = OpenLocation.of(location, scope.directory(), scope.connections());
       stores.put(location.connection(), first);
     }
-    return new OpenLocation(location, first.store());
+    // A listing has shown this spelling, and in a bucket a//b is another file than a/b.
+    Location listed = Location.parse(text);
+    boolean exact =
+        location.isRemote() && versions.containsKey(text) && !listed.path().startsWith("/");
+    return new OpenLocation(exact ? listed : location, first.store());
   }
 
   private void add(OpenLocation source, ListedFile file) throws IOException {

@@ -110,7 +110,7 @@ public final class ZipArchive implements Closeable {
 
   private void add(ZipArchiveEntry entry) throws IOException {
     String name = name(entry);
-    if (name.matches("(?s).*/|(.*/)?(__MACOSX/.*|\\.DS_Store)")) {
+    if (name.matches("(?s).*/|(.*/)?(__MACOSX/.*|\\.DS_Store|" + FilePattern.OFFICE_LOCK + ")")) {
       return;
     }
     String path = path(name);
