@@ -4,6 +4,7 @@ import dev.signalbox.copy.db.Session.Product;
 import dev.signalbox.copy.table.RowSource;
 import dev.signalbox.copy.type.SourceColumn;
 import dev.signalbox.copy.type.SourceColumn.Evidence;
+import dev.signalbox.core.codec.Hashes;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.FileFormat;
 import dev.signalbox.core.job.FileKind;
@@ -21,6 +22,7 @@ import dev.signalbox.tabular.TableFileException;
 import dev.signalbox.tabular.TextRows;
 import java.io.FileInputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -73,14 +75,15 @@ public final class FileRows implements RowSource {
         : FileLayout.ofText(kind, () -> new FileInputStream(path.toFile()), format);
   }
 
-  /** The fields of a file's first rows. They end at an error, which the file's load reports. */
-  public static List<List<String>> first(
+  /** A short hash of each of a file's first rows. They end at an error, which its load reports. */
+  public static List<String> first(
       int count, Path path, FileKind kind, FileFormat format, JobOrigin origin) throws IOException {
-    List<List<String>> rows = new ArrayList<>();
+    List<String> rows = new ArrayList<>();
     try (Lines in = new TextRows(layout(path, kind, format, origin), format).open()) {
       for (Line row = in.next(); row != null && rows.size() < count; row = in.next()) {
         if (!String.join("", row.texts()).isBlank()) {
-          rows.add(List.of(row.texts()));
+          byte[] fields = String.join("\0", row.texts()).getBytes(StandardCharsets.UTF_8);
+          rows.add(Hashes.sha256Hex(fields).substring(0, 8));
         }
       }
     } catch (TableFileException _) {

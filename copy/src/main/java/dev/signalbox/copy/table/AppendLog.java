@@ -24,7 +24,7 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** Records an append in the same transaction, so a retry knows whether it has committed. */
-final class AppendLog {
+public final class AppendLog {
   private static final String TABLE = "_signalbox_appends";
 
   private final Session session;
@@ -77,14 +77,18 @@ final class AppendLog {
     }
   }
 
+  /** The statement that creates the table. */
+  public static String definition(Session session, TableName table) {
+    return "create table if not exists "
+        + session.quote(table)
+        + " (id varchar(36) primary key, outputs "
+        + SqlTypes.of(ColumnType.of(TypeId.VARCHAR), session, false)
+        + ", appended_at timestamp default current_timestamp)";
+  }
+
   private void create() throws SQLException {
     try {
-      session.execute(
-          "create table if not exists "
-              + session.quote(table)
-              + " (id varchar(36) primary key, outputs "
-              + SqlTypes.of(ColumnType.of(TypeId.VARCHAR), session, false)
-              + ", appended_at timestamp default current_timestamp)");
+      session.execute(definition(session, table));
     } catch (SQLException e) {
       throw CopyErrors.invalid(
           "cannot create "

@@ -149,9 +149,7 @@ final class AppendedFiles {
   private List<String> firstRows(SourceFile file, int count) throws IOException {
     return kind == FileKind.PARQUET
         ? List.of()
-        : FileRows.first(count, file.content(), kind, order.format(), order.origin()).stream()
-            .map(row -> FileMarkers.hash(String.join("\0", row)).substring(0, 8))
-            .toList();
+        : FileRows.first(count, file.content(), kind, order.format(), order.origin());
   }
 
   /** If one file has equal rows, so may two unrelated ones. */

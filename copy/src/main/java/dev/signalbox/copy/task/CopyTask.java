@@ -328,7 +328,9 @@ public final class CopyTask implements Copy {
     if (opened.isBlank()) {
       empty.checkRemovedRows(opened.mayMeanNoRows());
     }
-    return write(rows, outputs);
+    Map<String, String> committed = write(rows, outputs);
+    policy.afterCommit(target());
+    return committed;
   }
 
   private List<SourceFile> withoutRepeats(List<SourceFile> all)

@@ -6,6 +6,7 @@ import dev.signalbox.copy.db.Session.Product;
 import dev.signalbox.copy.db.TableName;
 import dev.signalbox.copy.db.TargetName;
 import dev.signalbox.copy.file.SourceFile;
+import dev.signalbox.copy.table.AppendLog;
 import dev.signalbox.copy.table.DriverTable;
 import dev.signalbox.core.codec.Hashes;
 import dev.signalbox.tabular.TextFile;
@@ -97,6 +98,12 @@ final class FileMarkers {
       session.rows(query, List.of()).forEach(row -> values.put(row.getFirst(), row.getLast()));
     }
     return values;
+  }
+
+  void create(Session session) throws SQLException {
+    if (!exists(session, log)) {
+      session.execute(AppendLog.definition(session, log));
+    }
   }
 
   void write(Session session, Map<String, String> values) throws SQLException {

@@ -2,10 +2,13 @@ package dev.signalbox.copy.task;
 
 import dev.signalbox.copy.db.Session;
 import dev.signalbox.copy.db.TargetColumn;
+import dev.signalbox.copy.file.FileRows;
 import dev.signalbox.copy.file.SourceFile;
 import dev.signalbox.copy.table.LoadPolicy;
 import dev.signalbox.core.job.CopySpec;
+import dev.signalbox.core.job.FileKeys;
 import dev.signalbox.core.job.FileKeys.Name;
+import dev.signalbox.core.job.FileKind;
 import dev.signalbox.core.run.KnownFiles;
 import dev.signalbox.core.text.Times;
 import dev.signalbox.core.warning.WarningCode;
@@ -13,11 +16,14 @@ import dev.signalbox.rows.sql.CopyOrder;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.ZoneOffset;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +45,7 @@ final class FileOrder {
   /** The latest time with which each content was merged before. */
   private final Map<String, Long> merged = new HashMap<>();
 
-  FileOrder(Session session, CopyOrder order, List<SourceFile> files)
+  FileOrder(Session session, CopyOrder order, List<SourceFile> files, FileKind kind)
       throws SQLException, IOException {
     this.order = order;
     this.files = files;
@@ -48,9 +54,56 @@ final class FileOrder {
     markers = merges ? new FileMarkers(session, order.spec().table()) : null;
     if (markers != null) {
       for (SourceFile file : files) {
-        ids.put(file, markers.idOf("merged", FileMarkers.contentOf(file)));
+        // A workbook's bytes differ each time it is saved.
+        String content =
+            kind == FileKind.XLSX
+                ? String.join(
+                    ",",
+                    FileRows.first(
+                        Integer.MAX_VALUE, file.content(), kind, order.format(), order.origin()))
+                : FileMarkers.contentOf(file);
+        ids.put(file, markers.idOf("merged", content));
       }
     }
+  }
+
+  /** The files without copies, which would give a key two newest rows. */
+  List<SourceFile> choose(Consumer<String> log) throws IOException {
+    FileKeys keys = order.format().keys();
+    // Equal files have other rows if their names or directories are a part of the key.
+    if (markers == null
+        || keys.isOn(Name.HIVE)
+        || order.spec().keys().stream().anyMatch(keys.get(Name.NAME_COLUMN)::equalsIgnoreCase)) {
+      return files;
+    }
+    Map<Long, List<SourceFile>> byTime = new HashMap<>();
+    List<SourceFile> chosen = new ArrayList<>();
+    for (SourceFile file : files) {
+      List<SourceFile> peers = byTime.computeIfAbsent(file.modifiedMs(), _ -> new ArrayList<>());
+      if (isCopy(file, peers)) {
+        log.accept("Skipped " + file.location() + ", which has the content and time of another.");
+        continue;
+      }
+      if (!peers.isEmpty()) {
+        log.accept(
+            "%s and %s have the same time, so they must not share a key."
+                .formatted(peers.getLast().location(), file.location()));
+      }
+      peers.add(file);
+      chosen.add(file);
+    }
+    return chosen;
+  }
+
+  /** The id of a workbook covers neither its header, nor its rows after an error. */
+  private boolean isCopy(SourceFile file, List<SourceFile> others) throws IOException {
+    for (SourceFile other : others) {
+      if (Objects.equals(ids.get(file), ids.get(other))
+          && FileMarkers.contentOf(file).equals(FileMarkers.contentOf(other))) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Reads a time as any of the databases prints it; 0 for NULL and other texts. */

@@ -55,6 +55,7 @@ final class TaskPolicy implements LoadPolicy {
 
   private final Copy.Context context;
   private final @Nullable ReplicaUpdate update;
+  private final SnapshotOrder snapshots;
   private CopyOrder order;
   private @Nullable AppendedFiles appended;
   private @Nullable FileOrder fileOrder;
@@ -67,6 +68,7 @@ final class TaskPolicy implements LoadPolicy {
     this.context = context;
     this.update = update;
     this.order = context.order();
+    this.snapshots = new SnapshotOrder(order);
   }
 
   /** Call this once the files have shown their format. */
@@ -78,7 +80,8 @@ final class TaskPolicy implements LoadPolicy {
   boolean tracks(SourceFiles source) {
     FileKeys keys = order.format().keys();
     if (order.spec().mode() != Mode.APPEND) {
-      return keys.has(Name.TIME_COLUMN) && order.spec().artifact().isEmpty();
+      return snapshots.applies()
+          || (keys.has(Name.TIME_COLUMN) && order.spec().artifact().isEmpty());
     }
     return order.spec().atomic()
         && (keys.has(Name.ONCE) ? keys.isOn(Name.ONCE) : source.isRemote());
@@ -89,13 +92,21 @@ final class TaskPolicy implements LoadPolicy {
       throws SQLException, IOException {
     if (order.spec().mode() == Mode.APPEND) {
       appended = new AppendedFiles(session, order, files, kind);
-    } else {
-      fileOrder = new FileOrder(session, order, files);
+    } else if (order.format().keys().has(Name.TIME_COLUMN)) {
+      fileOrder = new FileOrder(session, order, files, kind);
     }
+    snapshots.check(session, files);
+  }
+
+  void afterCommit(Session session) {
+    snapshots.record(session);
   }
 
   /** The files to load. */
   List<SourceFile> choose(List<SourceFile> all) throws SQLException, IOException {
+    if (fileOrder != null) {
+      return fileOrder.choose(context.log()::line);
+    }
     return appended == null ? all : appended.choose(context);
   }
 

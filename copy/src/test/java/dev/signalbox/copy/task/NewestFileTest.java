@@ -10,6 +10,7 @@ import dev.signalbox.core.job.ListedFile;
 import dev.signalbox.core.job.Replication;
 import dev.signalbox.core.run.KnownFiles;
 import dev.signalbox.core.run.KnownFiles.Reads;
+import dev.signalbox.spi.connection.DirectoryStore;
 import dev.signalbox.sql.child.TestDatabase;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -105,8 +107,11 @@ class NewestFileTest {
     deliver("same/a.csv", "2,3\n", START_MS + 1);
     merge("same/", url);
     assertThat(copies.sql(url, "select v from t order by id")).containsExactly("[1]", "[3]");
+    deliver("same/a (1).csv", "2,3\n", START_MS + 1);
+    merge("same/", url);
     deliver("same/b.csv", "2,4\n", START_MS + 1);
     assertThatThrownBy(() -> merge("same/", url)).hasMessageContaining("occurs twice");
+    assertThat(copies.log()).contains("and same/b.csv have the same time");
   }
 
   /**
@@ -175,6 +180,38 @@ class NewestFileTest {
     }
 
     assertThat(wrong).isEmpty();
+  }
+
+  /** Each file starts a run. {@code s_2026-12-02@5} is a name and a time. */
+  @ParameterizedTest
+  @EnumSource(TestDatabase.class)
+  void aLateSnapshotIsAWarning(TestDatabase database) throws Exception {
+    String url = new OwnDriver(database, dir, "America/New_York").url;
+    copies.format = LoadSettings.of("v2");
+    for (String story :
+        List.of(
+            "s_2026-12-02@5 s_2026-12-01@4 true",
+            "s_20261202@5 s_20261201@6 true",
+            "s_7@5 s_6@4 true",
+            "s_2026-12-01@5 s_2026-12-02@4 false",
+            "s_2026-12-01@5 s_2026-12-01@6 s_2026-12-01@6 false",
+            "s_9@4 s_10@5 false",
+            "north_2026-12-02@5 south_2026-12-01@4 false")) {
+      copies.sql(url, "drop table if exists t");
+      List<String> words = List.of(story.split(" ", -1));
+      for (String file : words.subList(0, words.size() - 1)) {
+        String name = file.replaceFirst("@.*", ".csv");
+        deliver(name, "1,1\n", START_MS + file.charAt(file.length() - 1) * 60_000L);
+        String version =
+            new DirectoryStore(dir, OptionalLong.empty(), false)
+                .stat(name)
+                .orElseThrow()
+                .listedVersion();
+        copies.known = KnownFiles.in(Map.of(), Map.of("file", name, "file_version", version), "");
+        copies.load(name, url, "t", Mode.REPLACE);
+      }
+      assertThat(copies.warnings()).as(story).hasSize(story.endsWith("true") ? 1 : 0);
+    }
   }
 
   @Test
