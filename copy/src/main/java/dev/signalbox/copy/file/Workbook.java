@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.xml.stream.XMLStreamException;
 import javax.xml.stream.XMLStreamReader;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +50,10 @@ final class Workbook implements Lines {
   /** Matches Excel's escape sequence for characters that XML cannot represent. */
   private static final Pattern ESCAPE = Pattern.compile("_x(\\p{XDigit}{4})_");
 
+  /** Matches a sum over one column of the formula's own sheet. */
+  private static final Pattern SUM =
+      Pattern.compile("(?:SUM\\(|SUBTOTAL\\(\\d+, ?)\\$?([A-Z]{1,2})\\$?\\d+:\\$?\\1\\$?\\d+\\)");
+
   private final WorkbookParts book;
   private final XMLStreamReader xml;
   private final SheetSettings settings;
@@ -58,11 +63,14 @@ final class Workbook implements Lines {
 
   private final Map<String, Shown> formats = new HashMap<>();
   private int row;
+  private boolean hasSumFormula;
 
   /** How an Excel number format displays its value. */
   private enum Shown {
     NUMBER,
     PADDED,
+    /** Groups of digits with leading zeros, such as 00000-0000. */
+    CODE,
     DATE,
     TIMESTAMP,
     TIME
@@ -154,10 +162,11 @@ final class Workbook implements Lines {
   private List<Field> cells() throws XMLStreamException, IOException {
     List<Field> fields = new ArrayList<>();
     int column = -1;
+    hasSumFormula = false;
     while (WorkbookParts.advance(xml, "c", "row")) {
       String address = xml.getAttributeValue(null, "r");
       column = address == null ? column + 1 : CellRange.column(address);
-      set(fields, column, cell());
+      set(fields, column, cell(column));
     }
     return fields;
   }
@@ -195,10 +204,11 @@ final class Workbook implements Lines {
     return new Line(
         row,
         inside.stream().map(Field::text).toArray(String[]::new),
-        inside.stream().map(Field::form).toArray(Form[]::new));
+        inside.stream().map(Field::form).toArray(Form[]::new),
+        hasSumFormula);
   }
 
-  private Field cell() throws XMLStreamException, IOException {
+  private Field cell(int column) throws XMLStreamException, IOException {
     String type = WorkbookParts.attribute(xml, "t");
     String style = WorkbookParts.attribute(xml, "s");
     String formula = null;
@@ -211,12 +221,22 @@ final class Workbook implements Lines {
         default -> {}
       }
     }
+    hasSumFormula |= formula != null && sumsOwnColumn(formula, column);
     // Only a formula of the type "str" can have an empty result.
     boolean empty = value == null || (value.isEmpty() && !type.endsWith("tr"));
     if (formula != null && (empty || (book.isUncalculated() && "0".equals(value)))) {
       return new Field("=" + formula, Form.FORMULA);
     }
     return (value == null || value.isEmpty()) ? Field.EMPTY : value(value, type, style);
+  }
+
+  private boolean sumsOwnColumn(String formula, int column) {
+    Matcher sum = SUM.matcher(formula);
+    return sum.matches()
+        && CellRange.column(sum.group(1)) == column
+        && column >= settings.range().left()
+        && column <= settings.range().right()
+        && settings.skipped().stream().noneMatch(totals -> totals.bottom() == row);
   }
 
   private Field value(String value, String type, String style)
@@ -270,7 +290,10 @@ final class Workbook implements Lines {
       return new Field(
           "0".repeat(Math.max(0, format.length() - digits.length())) + digits, Form.STRING);
     }
-    if (shown == Shown.NUMBER || shown == Shown.PADDED) {
+    if (shown == Shown.CODE && digits.matches("\\d+")) {
+      return code(digits, format);
+    }
+    if (shown == Shown.NUMBER || shown == Shown.PADDED || shown == Shown.CODE) {
       return new Field(digits, Form.NUMBER);
     }
     long ms = Math.round(number.doubleValue() * DAY_MS);
@@ -283,6 +306,17 @@ final class Workbook implements Lines {
           ms < DAY_MS ? Form.TIME : Form.STRING);
     }
     return date(ms, shown);
+  }
+
+  /** A format can have a section for short codes, and one for long ones. */
+  private static Field code(String digits, String format) {
+    int zeros =
+        Stream.of(LITERALS.matcher(format).replaceAll("").split(";", -1))
+            .mapToInt(section -> section.replaceAll("[^0]", "").length() - digits.length())
+            .filter(missing -> missing >= 0)
+            .findFirst()
+            .orElse(0);
+    return new Field("0".repeat(zeros) + digits, zeros == 0 ? Form.NUMBER : Form.PADDED);
   }
 
   private Field date(long ms, Shown shown) {
@@ -310,7 +344,8 @@ final class Workbook implements Lines {
     if (codes.matches(".*[yd].*") || (!time && codes.contains("m"))) {
       return time ? Shown.TIMESTAMP : Shown.DATE;
     }
-    return time ? Shown.TIME : format.matches("00+") ? Shown.PADDED : Shown.NUMBER;
+    Shown number = codes.matches("(0[ -]?){4,}(;.*)?") ? Shown.CODE : Shown.NUMBER;
+    return time ? Shown.TIME : format.matches("00+") ? Shown.PADDED : number;
   }
 
   @Override

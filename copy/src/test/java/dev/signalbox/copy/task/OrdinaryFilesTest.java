@@ -14,10 +14,13 @@ import dev.signalbox.core.job.JobRules;
 import dev.signalbox.rows.output.Value;
 import dev.signalbox.sql.database.Cancellation;
 import dev.signalbox.tabular.TableFileException;
+import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -210,6 +213,21 @@ class OrdinaryFilesTest {
           k int, n int => v2 => id~11~12~k,n~3,9~4,1 => [4,1] => look like a table
           k int, n int => v2 => Sales~2026~k,n~3,9~4,1 => [4,1] => none
           k text, v text => footer=1 => k,v~a,b~By Acme, Inc. => ['a','b'] => none
+          k text, n int => v2 => k,n~a,1~b,2~c,4~,7 => [null,7] => line 5 looks like the sum
+          k text, n double => v1 => k;n~a;1,25~b;2,5~c;4~Amount due;7,75 => 7.75] => line 5 looks like the sum
+          k text, n int => v2 => k,n~All,723~a,120~b,201~c,402 => 402] => line 2 looks like the sum
+          k text, n int => v2 => k,n~Total,3~a,1~b,2 => ['b',2] => line 2 looks like the sum
+          k text, n int => footer=1 => k,n~a,1~b,2~A Total,3~c,4~C Total,4~Total,7 => 4] => line 4 looks like the sum
+          k text, n int => v2 footer=0 => k,n~a,1~b,2~c,4~,7 => [null,7] => none
+          k text, n int => v2 => k,n~a,1~b,2~c,3~d,6 => ['d',6] => none
+          k text, n int => v2 => k,n~a,125~b,250~c,375 => 375] => none
+          id int, k text => v2 => id,k~1,a~2,b~3, => [3,null] => none
+          id int, k text, n int => v2 => id,k,n~1,a,1~2,b,1~3,c,1~4,,3 => [4,null,3] => none
+          k text, n int, x double => v2 => k,n,x~Aral,1,10.5~Eni,1,22.25~Total,2,7.1 => 22.25] => line 4 may be totals or a row
+          k text, n int, x double => v2 => k,n,x~a,101,1.5~b,202,2.5~Total,303,2 => 2.5] => none
+          acme text, may text => v2 => Acme,May~~k,n~a,1~b,2 => ['b','2'] => "skip: 2"
+          k text, n int => v2 => k,n~~a,1~b,2 => ['b',2] => none
+          k text, v text => v2 => k,v~~a,X~b,Y => ['b','Y'] => none
           """)
   void aChangedOrDroppedValueIsAWarning(
       String columns, String keys, String text, String lastRow, String warning) throws Exception {
@@ -217,6 +235,30 @@ class OrdinaryFilesTest {
     assertThat(load(keys, text, Mode.APPEND)).endsWith(lastRow);
     assertThat(copies.warnings()).hasSize(warning.equals("none") ? 0 : 1);
     assertThat(copies.warnings()).allMatch(line -> line.contains(warning));
+  }
+
+  /** A report of random amounts has a warning if, and only if, one of its rows sums others. */
+  @Test
+  void aSumAmongTheRowsIsAWarningWhateverItsLabel() throws Exception {
+    Random random = new Random(Long.getLong("signalbox.seed", 3));
+    for (int round = 0; round < 300; round++) {
+      List<String> lines = new ArrayList<>(List.of("no,city,eur"));
+      int count = 3 + random.nextInt(20);
+      int sumAfter = random.nextBoolean() ? 3 + random.nextInt(count - 2) : 0;
+      long sum = 0;
+      for (int row = 1; row <= count; row++) {
+        long cents = 1 + random.nextInt(100_000);
+        sum += cents;
+        lines.add("R" + row + ",Bonn," + BigDecimal.valueOf(cents, 2));
+        if (row == sumAfter) {
+          String label = List.of("", "Amount due", "Bonn Total", "合計").get(random.nextInt(4));
+          lines.add(label + ",," + BigDecimal.valueOf(sum, 2));
+        }
+      }
+      FileRows rows = rows("v2", String.join("~", lines));
+      rows.complete();
+      assertThat(rows.notes()).as("%s", lines).hasSize(sumAfter > 0 ? 1 : 0);
+    }
   }
 
   /** Files are separated by +. */

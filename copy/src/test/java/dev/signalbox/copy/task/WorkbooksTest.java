@@ -3,12 +3,15 @@ package dev.signalbox.copy.task;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.signalbox.core.job.CopySpec;
 import dev.signalbox.core.job.CopySpec.Mode;
 import dev.signalbox.core.job.JobOrigin;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -52,12 +55,12 @@ class WorkbooksTest {
     parts.put("xl/b.xml", sheet(""));
     parts.put(
         "xl/styles.xml",
-        Stream.of(0, 14, 20, 164, 27, 31, 55, 57, 58, 32)
+        Stream.of(0, 14, 20, 164, 27, 31, 55, 57, 58, 32, 165)
             .map(id -> "<xf numFmtId='" + id + "'/>")
             .collect(
                 Collectors.joining(
                     "",
-                    "<styleSheet><numFmts><numFmt numFmtId='164' formatCode='00000'/></numFmts><cellXfs>",
+                    "<styleSheet><numFmts><numFmt numFmtId='164' formatCode='00000'/><numFmt numFmtId='165' formatCode='[&lt;=99999]00000;00000\\-0000'/></numFmts><cellXfs>",
                     "</cellXfs></styleSheet>")));
   }
 
@@ -96,6 +99,13 @@ class WorkbooksTest {
   }
 
   private String load(String keys, String text, Mode mode) throws Exception {
+    save(text);
+    copies.format = LoadSettings.of(keys);
+    copies.load("a.xlsx", URL, "t", mode);
+    return copies.table(URL);
+  }
+
+  private void save(String text) throws Exception {
     parts.put("xl/sheets/a.xml", sheet(text));
     try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(dir.resolve("a.xlsx")))) {
       for (Map.Entry<String, String> part : parts.entrySet()) {
@@ -103,9 +113,6 @@ class WorkbooksTest {
         zip.write(part.getValue().getBytes(StandardCharsets.UTF_8));
       }
     }
-    copies.format = LoadSettings.of(keys);
-    copies.load("a.xlsx", URL, "t", mode);
-    return copies.table(URL);
   }
 
   @ParameterizedTest
@@ -134,12 +141,46 @@ class WorkbooksTest {
           range=B2:C3 => a|b|c|d~1|k|n|2~3|x|4|5~6|y|7|8 => ['k VARCHAR, n BIGINT'] ['x',4] => Copied
           range=A2:B names=k+n => title~|1|x~|2 => ['k VARCHAR, n BIGINT'] [null,1] [null,2] => Copied
           types=n:decimal(5,2) => n~3.3000000000000003~0.66666666666666663 => ['n DECIMAL(5,2)'] [3.30] [0.67] => are rounded
+          v2 => zip~s='10'><v>10011234</v> => ['zip BIGINT'] [10011234] => Warning: "010011234" in column "zip"
+          types=zip:text => zip~s='10'><v>10011234</v>~s='10'><v>1067</v>~s='10'><v>10115</v> => ['zip VARCHAR'] ['010011234'] ['01067'] ['10115'] => Copied
+          v2 => k|n~a|1~b|2~c|><f>SUBTOTAL(9,B2:B3)</f><v>2</v> => ['k VARCHAR, n BIGINT'] ['a',1] ['b',2] ['c',2] => Warning: line 4 looks like the sum
+          footer=1 => k|n~c|><f>SUM($B$3:$B$4)</f><v>3</v>~a|1~b|2~End => ['k VARCHAR, n BIGINT'] ['c',3] ['a',1] ['b',2] => Warning: line 2 looks like the sum
           columns=k => k|n~a|><f>1+1</f> => ['k VARCHAR'] ['a'] => Copied
           """)
   void sheetLoadsAndTheLogSaysHow(String keys, String text, String table, String note)
       throws Exception {
     assertThat(load(keys, text)).isEqualTo(table);
     assertThat(copies.log()).contains(note);
+  }
+
+  @Test
+  void formulasWithinARowAndRunningTotalsAreNoSumRows() throws Exception {
+    load(
+        "v2",
+        "a|b|c~1|><f>SUM(A$2:A2)</f><v>1</v>|><f>SUM(A2:B2)</f><v>2</v>~5|><f>SUM(A$2:A3)</f><v>6</v>|><f>SUM(Other!C1:C2)</f><v>9</v>");
+    assertThat(copies.warnings()).isEmpty();
+  }
+
+  @Test
+  void anOriginalThatIsSavedAgainAfterItsCorrectionIsAWarning() throws Exception {
+    copies.format = LoadSettings.of("TIME_COLUMN=sent");
+    int hour = 0;
+    for (String value : List.of("original", "corrected", "original")) {
+      parts.put("docProps/core.xml", "<saved>" + ++hour + "</saved>");
+      save("id|v~1|" + value);
+      Files.setLastModifiedTime(dir.resolve("a.xlsx"), FileTime.fromMillis(hour * 3_600_000L));
+      copies.copy(
+          Copies.MEMORY, "", new CopySpec("a.xlsx", URL, "t", Mode.MERGE, List.of("id"), "", true));
+      assertThat(copies.warnings()).hasSize(hour == 3 ? 1 : 0);
+    }
+  }
+
+  @Test
+  void theLockFileOfAnOpenWorkbookIsSkipped() throws Exception {
+    save("n~1");
+    Files.writeString(dir.resolve("~$a.xlsx"), "Ann");
+    copies.load("*.xlsx", URL, "t", Mode.REPLACE);
+    assertThat(copies.table(URL)).endsWith("[1]");
   }
 
   @Test

@@ -283,6 +283,9 @@ public final class FileColumn {
 
   /** The field as a value for a column of the target's type. Text columns get it unchanged. */
   Value read(String text, Form written, TypeId target) {
+    if (written == Form.PADDED && target != TypeId.VARCHAR && !isDeclared(TypeId.VARCHAR)) {
+      return read(withoutZeros(text), Form.NUMBER, target);
+    }
     Form form = resolve(text, written);
     Value value = observe(text, form);
     TypeId wanted = (declared == null || declared.id() == TypeId.VARCHAR) ? target : declared.id();
@@ -322,6 +325,17 @@ public final class FileColumn {
             : null;
     Value read = answer == null ? parse(text, form, value, wanted, asked) : new Value.Bool(answer);
     return (target == TypeId.TIMESTAMP || target == TypeId.TIMESTAMPTZ) ? inMicros(read) : read;
+  }
+
+  private String withoutZeros(String code) {
+    if (declared == null) {
+      decide(
+          "padded",
+          code,
+          WarningCode.LOAD_NUMBER_FORMAT.prefix()
+              + "%s in column %s is read as a number, without its leading zeros. Set the column's type in \"types\" of \"load\".");
+    }
+    return NumberText.withoutDecoration(code);
   }
 
   /** .NET writes seven digits of a second and Go nine, but most databases store six. */
@@ -399,6 +413,7 @@ public final class FileColumn {
       case NULL, COVERED, FORMULA -> Value.Null.NULL;
       case ERROR -> null;
       case NUMBER, REPEATED -> ColumnNumbers.number(text);
+      case PADDED -> ColumnNumbers.number(NumberText.withoutDecoration(text));
       case BOOLEAN -> new Value.Bool(Boolean.parseBoolean(text));
       case DATE -> new Value.Text(text.contains("T") ? Kind.TIMESTAMP : Kind.DATE, text);
       case TIME -> new Value.Text(Kind.TIME, text);

@@ -19,10 +19,6 @@ final class Footer implements Lines {
   private static final Pattern TOTAL =
       Pattern.compile("(?i)((grand )?totals?|totale|totaal|sum|summe|gesamt(summe|ergebnis)?):?");
 
-  private static final Pattern SUMMARY =
-      Pattern.compile(
-          "(?i)\\b((sub)?totals?|totale|totaal|sum|summe|gesamt\\w*|average|mean|count|rows|records|trailer)\\b");
-
   private static final Pattern TRAILER =
       Pattern.compile("(?i)(trailer|trl|eof|footer|(row|record)s?[ _]?count|rows|records):?");
 
@@ -140,9 +136,14 @@ final class Footer implements Lines {
     Line last = totals;
     totals = null;
     if (last != null) {
-      if (options.infers() && hasSum(last, 0, 2)) {
+      Sums.Match match = compare(last, 0);
+      if (options.infers() && match.terms() > 1) {
+        // Total can also be a name.
         notes.add(
-            "Line %d has the sum of the rows, and is skipped with any lines after it. \"footer: 0\" in \"load\" keeps it."
+            ((match.contradicted() && !match.precise() && !match.gap())
+                    ? WarningCode.LOAD_FOOTER.prefix()
+                        + "line %d may be totals or a row, because only some of its numbers are sums, and is skipped. Set \"footer\" in \"load\"; 0 keeps it."
+                    : "Line %d has the sum of the rows, and is skipped with any lines after it. \"footer: 0\" in \"load\" keeps it.")
                 .formatted(last.number()));
         held.clear();
         filled = 0;
@@ -179,7 +180,7 @@ final class Footer implements Lines {
     if (last == null
         || rowCount < 2
         || IntStream.range(2 * header.first() + 2, 2 * last.size())
-            .mapToDouble(at -> number(last, at))
+            .mapToDouble(at -> Sums.number(last, at))
             .noneMatch(count -> count >= rowCount - 1 && count <= rowCount + 1 && count % 1 == 0)) {
       return;
     }
@@ -202,36 +203,19 @@ final class Footer implements Lines {
     }
   }
 
-  /**
-   * Whether a number in the line, from this field on, is the sum of at least so many above it.
-   * Total can also be a name.
-   */
-  private boolean hasSum(Line last, int from, int termsMin) throws IOException {
-    double[] sums = new double[2 * last.size()];
-    int[] terms = new int[sums.length];
+  /** Compares the line's fields, from this one on, with the rows above it. */
+  private Sums.Match compare(Line last, int from) throws IOException {
+    Sums sums = new Sums(header);
     try (Lines all = layout.lines().open()) {
       for (Line line = all.next();
           line != null && line.number() < last.number();
           line = all.next()) {
-        for (int at = 0; at < sums.length && line.number() > header.line(); at++) {
-          double term = number(line, at);
-          sums[at] += term;
-          terms[at] += term == 0 ? 0 : 1;
+        if (line.number() > header.line() && line.width() > 0) {
+          sums.add(line);
         }
       }
     }
-    return IntStream.range(2 * from, sums.length)
-        .anyMatch(
-            at ->
-                terms[at] >= termsMin
-                    && Math.abs(sums[at] - number(last, at)) < 1e-9 * Math.abs(sums[at]));
-  }
-
-  /** Each field has two readings, with a decimal point and with a comma. Other text counts as 0. */
-  private static double number(Line line, int reading) {
-    String text = NumberText.withoutDecoration(line.stripped(reading / 2));
-    String digits = NumberText.read(text, reading % 2 == 0 ? '.' : ',');
-    return digits == null ? 0 : Double.parseDouble(digits);
+    return sums.match(last, from);
   }
 
   /** Whether the first line that the job calls its footer has no sign of being one. */
@@ -240,7 +224,7 @@ final class Footer implements Lines {
     boolean followsRows = held.getFirst().line.width() > 0;
     if (!followsRows
         || (line.size() < columns && !layout.isSpreadsheet() && !options.shortRows())
-        || SUMMARY.matcher(firstText(line)).find()) {
+        || Sums.LABEL.matcher(firstText(line)).find()) {
       return false;
     }
     List<Line> rows =
@@ -249,7 +233,8 @@ final class Footer implements Lines {
             .filter(row -> row.width() > 0)
             .toList();
     // The first column has the label of totals. A number there is an id, and a sum by chance.
-    return header.resembles(line, rows) && !hasSum(line, header.first() + (columns > 1 ? 1 : 0), 1);
+    return header.resembles(line, rows)
+        && compare(line, header.first() + (columns > 1 ? 1 : 0)).terms() == 0;
   }
 
   private boolean dropEnd() throws IOException {
@@ -278,7 +263,7 @@ final class Footer implements Lines {
     return held.stream().map(Run::line).filter(line -> line.width() > 0).findFirst().orElse(null);
   }
 
-  private static String firstText(Line line) {
+  static String firstText(Line line) {
     int at = 0;
     while (line.texts()[at].isBlank()) {
       at++;

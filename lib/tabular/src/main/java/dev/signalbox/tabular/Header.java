@@ -77,10 +77,26 @@ record Header(
               + "the lines before %d look like a table of their own, and are skipped. If they are titles, set \"skip: %d\" in \"load\"."
                   .formatted(header.number(), header.number() - 1));
     }
+    if (!given && mayBeTitle(header, rows)) {
+      notes.add(
+          WarningCode.LOAD_HEADER.prefix()
+              + "line %d is read as the header, but looks like a title. If the column names are on line %d, set \"skip: %d\" in \"load\"."
+                  .formatted(
+                      header.number(), rows.getFirst().number(), rows.getFirst().number() - 1));
+    }
     notes.addAll(nameEmpty(names));
     notes.addAll(numberRepeated(names));
     return new Header(
         names, header.number(), first, titles, !given && !isConfirmed(header, rows), notes);
+  }
+
+  /** Whether an empty line follows, and then one with names above numbers or dates. */
+  private static boolean mayBeTitle(Line header, List<Line> rows) {
+    return rows.size() > 1
+        && rows.getFirst().number() > header.number() + 1
+        && !isConfirmed(header, rows)
+        && isConfirmed(rows.getFirst(), rows.subList(1, rows.size()))
+        && hasOnlyNames(rows.getFirst(), rows.subList(1, rows.size()));
   }
 
   /** Whether lines of one field are several numbers, or records with another delimiter. */

@@ -2,8 +2,16 @@ package dev.signalbox.tabular;
 
 import java.util.Arrays;
 
-/** One record of a file, with the line or spreadsheet row at which it starts, from 1. */
-public record Line(long number, String[] texts, Form[] forms) {
+/**
+ * One record of a file, with the line or spreadsheet row at which it starts, from 1.
+ *
+ * @param hasSumFormula whether one of its cells adds up other rows of its own column
+ */
+public record Line(long number, String[] texts, Form[] forms, boolean hasSumFormula) {
+  public Line(long number, String[] texts, Form[] forms) {
+    this(number, texts, forms, false);
+  }
+
   /** How a field is represented in the file. */
   public enum Form {
     /** A missing value, whose text is empty. */
@@ -15,6 +23,8 @@ public record Line(long number, String[] texts, Form[] forms) {
     STRING,
     /** A number with a point as its decimal separator and no digit grouping. */
     NUMBER,
+    /** A whole number with the leading zeros that its cell's format shows, as in a postal code. */
+    PADDED,
     BOOLEAN,
     /** A date or a timestamp in ISO 8601. */
     DATE,

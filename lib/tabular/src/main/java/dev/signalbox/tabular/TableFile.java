@@ -176,7 +176,7 @@ public final class TableFile {
             text.isBlank()
                 || style.isNull(text, form)
                 || (style.infers() && style.isMarker(text, form));
-        if (!missing && form != Form.NUMBER && form != Form.REPEATED) {
+        if (!missing && form != Form.NUMBER && form != Form.REPEATED && form != Form.PADDED) {
           boolean amount = type != null && !isText && !NumberText.currency(text).isEmpty();
           evidence.add(amount ? NumberText.withoutDecoration(text.strip()) : text.strip());
           numbers &= !amount && style.mayBeNumber(text, form);

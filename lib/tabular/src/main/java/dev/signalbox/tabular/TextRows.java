@@ -95,6 +95,7 @@ public final class TextRows {
     Lines all = layout.lines().open();
     Lines body = layout.keys().isPresent() ? all : new Footer(all, layout, header, options, notes);
     boolean skipsHeaders = options.infers() && options.footer() != 0;
+    Sums sums = (layout.keys().isPresent() || options.footer() == 0) ? null : new Sums(header);
     return new Lines() {
       private boolean noted;
 
@@ -119,6 +120,11 @@ public final class TextRows {
           while (each != null && (!isRow(each) || isSkippedHeader(each))) {
             each = body.next();
           }
+          if (sums != null && each != null) {
+            sums.check(each);
+          } else if (sums != null) {
+            sums.sumRow().ifPresent(TextRows.this::warnOfSum);
+          }
           return each == null ? null : fields(each);
         } catch (CharacterCodingException e) {
           throw layout.undecodable();
@@ -130,6 +136,15 @@ public final class TextRows {
         body.close();
       }
     };
+  }
+
+  private void warnOfSum(Line row) {
+    if (notes.stream().noneMatch(note -> note.startsWith(WarningCode.LOAD_FOOTER.prefix()))) {
+      notes.add(
+          WarningCode.LOAD_FOOTER.prefix()
+              + "line %d looks like the sum of other rows, and is loaded as a row. \"footer\" in \"load\" leaves out last lines, and \"footer: 0\" says that all are rows."
+                  .formatted(row.number()));
+    }
   }
 
   /** Whether a line is a data row. A blank line counts (as NULL) only in a one-column text file. */
