@@ -30,7 +30,6 @@ import dev.signalbox.core.retry.PlannedRetry;
 import dev.signalbox.core.retry.RetryFamily;
 import dev.signalbox.core.retry.RetryPlanner.Plan;
 import dev.signalbox.core.retry.RetryPlanner.Selection;
-import dev.signalbox.core.retry.Work;
 import dev.signalbox.core.run.Origin;
 import dev.signalbox.core.run.Origin.Scope;
 import dev.signalbox.core.run.Reuse;
@@ -40,9 +39,7 @@ import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.run.Submission;
-import dev.signalbox.core.submission.SeparateRuns;
 import dev.signalbox.core.value.Values;
-import dev.signalbox.core.warning.WarningCode;
 import dev.signalbox.server.rpc.Caller;
 import dev.signalbox.server.service.common.LaterRuns;
 import dev.signalbox.server.service.common.Roles;
@@ -202,10 +199,8 @@ final class Retries {
             ? "run " + before.id()
             : "version " + whole.origin().version() + " of job " + job.name();
     PlannedRetry planned =
-        selections
-            .plan(whole, family(isWhole() ? List.of(before) : chain()), selection(), owner)
-            .withWarnings(WarningCode.RETRY_REPEATED_WORK, repairWarning());
-    planned = planned.withWarnings(WarningCode.RETRY_REPEATED_WORK, repairedCalls(planned.plan()));
+        selections.plan(whole, family(isWhole() ? List.of(before) : chain()), selection(), owner);
+    planned = new RepairedWork(before, runs, later).addWarnings(planned);
     planned = registered.isEmpty() ? planned : OlderData.addWarning(planned, before, later);
     if (isWhole()) {
       JobSpec known =
@@ -227,43 +222,6 @@ final class Retries {
         plan.reused(),
         planned.changed(),
         plan.leftOut());
-  }
-
-  /** The plan itself warns of a repair by another retry. */
-  private List<String> repairWarning() {
-    RunId repair = later.repairs().of(before.spec().name(), Work.of(before)).repairedBy();
-    return repair == null
-            || !LevelRules.at(runs.replica().levels().active()).common().recovery().carriesOver()
-            || later.family(before).stream().anyMatch(run -> run.id().equals(repair))
-        ? List.of()
-        : List.of(
-            "%s has already repaired %s, so this repeats its work".formatted(repair, before.id()));
-  }
-
-  /** Warnings for the tasks that start a job again whose failed separate run has been repaired. */
-  private List<String> repairedCalls(Plan plan) {
-    List<String> warnings = new ArrayList<>();
-    if (!LevelRules.at(runs.replica().levels().active()).common().recovery().carriesOver()) {
-      return warnings;
-    }
-    for (int task = 0; task < before.tasks().size(); task++) {
-      String name = before.taskSpec(task).name();
-      Run called =
-          SeparateRuns.failed(before, task)
-              .filter(_ -> plan.tasks().contains(name))
-              .flatMap(runs.history()::find)
-              .orElse(null);
-      RunId repair =
-          called == null
-              ? null
-              : later.repairs().of(called.spec().name(), Work.of(called)).repairedBy();
-      if (repair != null) {
-        warnings.add(
-            "%s has already repaired the run that task %s started, so this repeats its work; to avoid that, add --done %2$s"
-                .formatted(repair, name));
-      }
-    }
-    return warnings;
   }
 
   private Selection selection() {
