@@ -325,8 +325,8 @@ public final class CopyTask implements Copy {
       outputs.put(ROWS_OUTPUT, "0");
       return outputs;
     }
-    if (opened.isBlank()) {
-      empty.checkRemovedRows(opened.mayMeanNoRows());
+    if (opened.isBlank() || opened.suspect().isPresent()) {
+      empty.checkRemovedRows(opened.suspect().orElse(spec.load()), opened.mayMeanNoRows());
     }
     Map<String, String> committed = write(rows, outputs);
     policy.afterCommit(target());

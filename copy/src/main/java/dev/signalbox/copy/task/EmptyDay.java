@@ -103,14 +103,14 @@ record EmptyDay(Session session, LoadPolicy policy) {
   }
 
   /** A blank file can also be a failed export, so it removes rows only if the job allows that. */
-  void checkRemovedRows(boolean allowed) throws SQLException, IOException {
+  void checkRemovedRows(String file, boolean allowed) throws SQLException, IOException {
     boolean byWindow = spec().mode() == Mode.WINDOW;
     Optional<String> rows = replacedRows();
     String count = rows.isEmpty() ? "0" : session.string("select count(*)" + rows.get());
     if (!count.equals("0") && !allowed) {
       throw CopyErrors.invalid(
-          spec().load()
-              + " is blank, and would remove %s rows; if that is meant, set \"allow-empty: true\" in \"load\""
+          file
+              + " is blank, and the load would remove %s rows; if that is meant, set \"allow-empty: true\" in \"load\""
                   .formatted(count));
     }
     if (!count.equals("0")) {

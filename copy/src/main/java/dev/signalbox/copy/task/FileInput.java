@@ -33,6 +33,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -49,12 +50,13 @@ final class FileInput {
   /** Whether something says that there are no rows, as [] does. A blank file may be a failure. */
   private boolean confirmed;
 
+  private final List<String> blanks = new ArrayList<>();
+
   FileInput(Copy.Context context, List<SourceFile> files, FileKind kind) throws IOException {
     this.context = context;
     this.kind = kind;
     this.format = context.order().format();
     confirmed = context.order().spec().load().equals(SourceFiles.EMPTY_LIST);
-    List<String> blanks = new ArrayList<>();
     for (SourceFile file : files) {
       boolean blank = isBlank(file.content());
       confirmed |= !blank;
@@ -133,6 +135,11 @@ final class FileInput {
   /** Whether there is no file, or none with more than white space. */
   boolean isBlank() {
     return !confirmed;
+  }
+
+  /** A file that may be a failed export. */
+  Optional<String> suspect() {
+    return blanks.stream().findFirst().filter(_ -> !mayMeanNoRows());
   }
 
   /** Whether a blank input can mean "no rows", because the job or the format says so. */

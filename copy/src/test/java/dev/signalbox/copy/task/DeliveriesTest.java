@@ -205,6 +205,7 @@ class DeliveriesTest {
       boolean removes = mode == Mode.REPLACE || mode == Mode.WINDOW;
       if (removes && suspect) {
         assertThatThrownBy(() -> load("0." + kind, "", mode)).hasMessageContaining("allow-empty");
+        assertThatThrownBy(() -> load("*." + kind, "", mode)).hasMessageContaining("0." + kind);
         assertThat(copies.table(URL)).endsWith("[1,'2026-01-01']");
       }
       load("0." + kind, removes && suspect ? "ALLOW_EMPTY=true" : "", mode);

@@ -155,6 +155,7 @@ class NewestFileTest {
             List.of(),
             false,
             false,
+            false,
             0);
     List<String> wrong = new ArrayList<>();
     for (String story : STORIES) {

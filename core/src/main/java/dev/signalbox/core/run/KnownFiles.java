@@ -5,6 +5,7 @@ import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.expression.ValueNames;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.job.CopySpec;
 import dev.signalbox.core.job.ListedFile;
 import dev.signalbox.core.job.Location;
 import dev.signalbox.core.job.RunLimits;
@@ -40,6 +41,7 @@ import java.util.stream.Stream;
  * @param wanted the names of the task's own lists that another task needs
  * @param resumes whether an earlier attempt or run may have done a part of the task's work
  * @param afterProgram whether a program, which can write any file, has run since an upstream load
+ * @param afterReplace whether an upstream load replaces rows, so that its retry needs all files
  * @param timeoutMs the shorter timeout of the task and its run; 0 for none
  */
 public record KnownFiles(
@@ -52,6 +54,7 @@ public record KnownFiles(
     List<String> wanted,
     boolean resumes,
     boolean afterProgram,
+    boolean afterReplace,
     long timeoutMs) {
   /** The outputs {@link #FILES} and {@link #PATTERN} of some tasks. */
   public record Reads(List<String> lists, List<String> patterns) {
@@ -109,6 +112,10 @@ public record KnownFiles(
             wanted(run, task),
             isRetry(run) || run.task(task).attempts().size() > 1,
             moves(own) && loadBeforeProgram(run.spec().tasks(), task).isPresent(),
+            moves(own)
+                && run.spec().tasks().upstream(task).stream()
+                    .mapToObj(run::taskSpec)
+                    .anyMatch(KnownFiles::replaces),
             LongStream.of(own.timeoutMs(), run.spec().timeoutMs())
                 .filter(ms -> ms > 0)
                 .min()
@@ -227,6 +234,13 @@ public record KnownFiles(
     return task.action() instanceof Action.Copy copy && copy.target().loads();
   }
 
+  private static boolean replaces(TaskSpec task) {
+    return task.action() instanceof Action.Copy copy
+        && copy.target().loads()
+        && (copy.target().mode() == CopySpec.Mode.REPLACE
+            || copy.target().mode() == CopySpec.Mode.WINDOW);
+  }
+
   private static List<String> wanted(Run run, int task) {
     TaskSpec own = run.taskSpec(task);
     List<String> names = new ArrayList<>();
@@ -284,7 +298,7 @@ public record KnownFiles(
     out.string(watched).bool(inTurn);
     List.of(loaded.lists, loaded.patterns, seen.lists, seen.patterns, written, wanted)
         .forEach(list -> out.strings(list, list.size()));
-    out.bool(resumes).bool(afterProgram).varint(timeoutMs);
+    out.bool(resumes).bool(afterProgram).bool(afterReplace).varint(timeoutMs);
     return Base64.getEncoder().encodeToString(out.toByteArray());
   }
 
@@ -298,7 +312,7 @@ public record KnownFiles(
               params.getOrDefault(at + "file", ""),
               params.getOrDefault(at + ValueNames.FILE_VERSION, ""));
       return new KnownFiles(
-          trigger, "", false, Reads.NONE, Reads.NONE, List.of(), List.of(), false, false, 0);
+          trigger, "", false, Reads.NONE, Reads.NONE, List.of(), List.of(), false, false, false, 0);
     }
     ByteReader in = new ByteReader(Base64.getDecoder().decode(text));
     return new KnownFiles(
@@ -309,6 +323,7 @@ public record KnownFiles(
         new Reads(in.strings(), in.strings()),
         in.strings(),
         in.strings(),
+        in.bool(),
         in.bool(),
         in.bool(),
         in.varint());

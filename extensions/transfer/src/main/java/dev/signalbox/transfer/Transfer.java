@@ -88,7 +88,8 @@ final class Transfer {
     // A retry cannot list what a pattern has moved before, so its output would lack those files.
     boolean whole =
         from.remotePattern().isPresent() && scope.known().wanted().contains(KnownFiles.WRITTEN);
-    var _ = each((moves && (failures.isEmpty() || !whole)) ? copied : List.of(), this::delete);
+    boolean deletes = failures.isEmpty() || !(whole || scope.known().afterReplace());
+    var _ = each((moves && deletes) ? copied : List.of(), this::delete);
     if (moves && whole && scope.known().resumes()) {
       context.note(
           WarningCode.RETRY_REPEATED_WORK.prefix()

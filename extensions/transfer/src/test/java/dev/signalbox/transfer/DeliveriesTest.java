@@ -113,6 +113,7 @@ class DeliveriesTest {
                 List.of(),
                 resumes,
                 afterProgram,
+                false,
                 timeoutMs)
             .encode());
   }
@@ -255,8 +256,10 @@ class DeliveriesTest {
         .isEqualTo(warns);
   }
 
-  @Test
-  void aMoveWhoseListIsUsedDeletesNothingUnlessAllIsCopied() throws Exception {
+  @ParameterizedTest
+  @CsvSource({"true", "false"})
+  void aMoveThatARetryNeedsWholeDeletesNothingUnlessAllIsCopied(boolean afterReplace)
+      throws Exception {
     put("in/a.csv", "1");
     put("in/b.csv", "2");
     put("done/b.csv", "other");
@@ -268,13 +271,15 @@ class DeliveriesTest {
             Reads.NONE,
             Reads.NONE,
             List.of(),
-            List.of(KnownFiles.WRITTEN),
+            afterReplace ? List.of() : List.of(KnownFiles.WRITTEN),
             false,
             false,
+            afterReplace,
             0);
     variables.put(KnownFiles.VARIABLE, known.encode());
 
     assertThatThrownBy(() -> move("box:in/", "if-exists", "fail")).hasMessageContaining("exists");
+    assertThat(contents("in")).containsOnlyKeys("a.csv", "b.csv");
     Files.delete(box.resolve("done/b.csv"));
     move("box:in/", "if-exists", "fail");
 

@@ -2,15 +2,21 @@ package dev.signalbox.jobfile;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.retry.RetryPlanner.Selection;
+import dev.signalbox.core.run.KnownFiles;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.RunCodec;
 import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.warning.Warning;
 import dev.signalbox.core.warning.WarningCode;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -70,6 +76,36 @@ class RunWarningsTest {
     assertThat(driver.retry(Selection.UNFINISHED).warnings())
         .hasSize(warns ? 1 : 0)
         .allMatch(text -> text.contains("tears-down"));
+  }
+
+  /** The load keeps no list of its files, as in release 0.6. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          replace | copy t to '/in/sum.csv'                | true
+          append  | select 1 from t where a similar to 'x' | false
+          """)
+  void aMoveKnowsWhatHasHappenedToItsFolder(String mode, String sql, boolean writes) {
+    var move = new Action.Extension("transfer", Map.of("from", "box:in/*.csv", "move", "true"));
+    JobSpec job = JobDriver.parse(
+        """
+        {version: 2, tasks: {
+          a: {load: "box:in/*.csv", into: {datasource: db, table: t, mode: %s}},
+          b: {needs: a, datasource: db, sql: "%s"}}}"""
+            .formatted(mode, sql));
+    List<TaskSpec> tasks = new ArrayList<>(job.tasks());
+    tasks.add(TaskSpec.of("c", move).withNeeds("b"));
+    driver.submit(Submission.of(job.withTasks(tasks)));
+    driver.succeed("a", "b");
+
+    KnownFiles known = KnownFiles.of(driver.run(), 2, () -> "").orElseThrow();
+
+    assertThat(known.afterProgram()).isEqualTo(writes);
+    assertThat(known.afterReplace()).isEqualTo(mode.equals("replace"));
+    assertThat(known.seen().patterns()).containsExactly("box:in/*.csv");
   }
 
   @Test

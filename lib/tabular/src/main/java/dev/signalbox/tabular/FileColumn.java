@@ -283,7 +283,7 @@ public final class FileColumn {
 
   /** The field as a value for a column of the target's type. Text columns get it unchanged. */
   Value read(String text, Form written, TypeId target) {
-    if (written == Form.PADDED && target != TypeId.VARCHAR && !isDeclared(TypeId.VARCHAR)) {
+    if (written == Form.PADDED && !isDeclared(TypeId.VARCHAR)) {
       return read(withoutZeros(text), Form.NUMBER, target);
     }
     Form form = resolve(text, written);
