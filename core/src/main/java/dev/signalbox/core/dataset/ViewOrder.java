@@ -36,12 +36,11 @@ public record ViewOrder(String source, List<String> dated) {
       return Optional.empty();
     }
     // A run has the values of the variables, but datasets are named after the variables.
-    DatasetUse tables = spec.get(TaskOption.TABLES);
     String source =
         Datasource.of(
             state.jobs().get(TaskDatasets.job(run, task)).stream()
                 .flatMap(job -> job.spec().allTasks().stream())
-                .filter(each -> each.get(TaskOption.TABLES).equals(tables))
+                .filter(each -> tablesOf(each).equals(tablesOf(spec)))
                 .findFirst()
                 .orElse(spec));
     List<String> dated =
@@ -59,8 +58,17 @@ public record ViewOrder(String source, List<String> dated) {
             .map(FullName::name)
             .limit(DatasetUse.NAMES_MAX)
             .toList();
+    List<String> reads = spec.get(TaskOption.TABLES).reads();
     return Optional.of(new ViewOrder(source, dated))
-        .filter(_ -> !dated.isEmpty() && !dated.containsAll(tables.reads()));
+        .filter(_ -> !dated.isEmpty() && (reads.isEmpty() || !dated.containsAll(reads)));
+  }
+
+  /** A task that seems only to write may call a function, or refresh a materialized view. */
+  private static List<String> tablesOf(TaskSpec spec) {
+    DatasetUse tables = spec.get(TaskOption.TABLES);
+    return Stream.of(tables.reads(), tables.produces(), spec.get(TaskOption.WRITES))
+        .flatMap(List::stream)
+        .toList();
   }
 
   private static boolean mayRead(DatasetView state, Run run, int task) {
@@ -68,14 +76,14 @@ public record ViewOrder(String source, List<String> dated) {
     return state.recordingRules().knowsReplicas()
         && spec.action() instanceof Action.Database
         && !(spec.action() instanceof Action.Checks)
-        && !spec.get(TaskOption.TABLES).reads().isEmpty()
+        && !tablesOf(spec).isEmpty()
         && TaskDatasets.version(run, task) > 0;
   }
 
   /** The datasets in the task's answer that its SQL does not name. Empty without an answer. */
   public static Optional<List<String>> answer(
       DatasetView state, Run run, int task, Values outputs) {
-    DatasetUse named = run.taskSpec(task).get(TaskOption.TABLES);
+    List<String> named = tablesOf(run.taskSpec(task));
     return outputs
         .text(OUTPUT)
         .filter(_ -> mayRead(state, run, task))
@@ -83,7 +91,7 @@ public record ViewOrder(String source, List<String> dated) {
         .map(
             names ->
                 names.stream()
-                    .filter(name -> Bounds.isName(name) && !named.reads().contains(name))
+                    .filter(name -> Bounds.isName(name) && !named.contains(name))
                     .limit(DatasetUse.NAMES_MAX)
                     .toList());
   }

@@ -4,6 +4,7 @@ import dev.signalbox.core.dataset.ViewOrder;
 import dev.signalbox.core.job.TableDataset;
 import dev.signalbox.sql.database.Database;
 import dev.signalbox.sql.lineage.JobTables;
+import dev.signalbox.sql.split.Dialect;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -14,11 +15,27 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Follows the views that a program reads down to their tables, as the catalog defines them. */
+/** Follows a program's views, and PostgreSQL's functions, down to their tables in the catalog. */
 public final class ViewTables {
+  private static final Pattern CALL = Pattern.compile("(?<![\\w.])([\\w.]++)\\s*\\(");
+
+  /** The information schema shows a definition only to its owner. A function's name ends in (). */
+  private static final String POSTGRES =
+      """
+      select nspname, relname, case when visible then 1 else 0 end, body from (
+        select relnamespace, relname::text, pg_table_is_visible(oid), pg_get_viewdef(oid)
+        from pg_catalog.pg_class where relkind in ('v', 'm')
+        union all select pronamespace, proname || '()', pg_function_is_visible(oid),
+          case when prosrc = '' then substring(pg_get_functiondef(oid) from '(?:BEGIN ATOMIC|RETURN )(.*)') else prosrc end
+        from pg_catalog.pg_proc where prolang in (select oid from pg_catalog.pg_language where lanname in ('sql', 'plpgsql'))
+      ) d(space, relname, visible, body) join pg_catalog.pg_namespace n on n.oid = space
+      where nspname <> 'pg_catalog' and lower(relname)\
+      """;
+
   private final Database database;
   private final String catalog;
   private final String schema;
@@ -42,15 +59,20 @@ public final class ViewTables {
       next = next.stream().filter(read::add).toList();
     }
     return read.stream()
+        .filter(name -> !name.endsWith("()"))
         .flatMap(table -> TableDataset.name(order.source(), table).stream())
         .filter(order.dated()::contains)
         .distinct()
         .toList();
   }
 
-  /** Each table that the SQL reads, in all forms that a job may have given its name. */
+  /** Each table and function that the SQL uses, in all forms that its name may have. */
   private List<String> namesIn(String sql, String viewSchema) {
-    return JobTables.readBy(sql, database.dialect())
+    Stream<String> calls =
+        CALL.matcher(database.dialect() == Dialect.POSTGRES ? lower(sql).replace("\"", "") : "")
+            .results()
+            .map(call -> TableDataset.withoutDefaultSchema(call.group(1)) + "()");
+    return Stream.concat(JobTables.readBy(sql, database.dialect()), calls)
         .flatMap(
             name -> {
               String local = without(catalog, name);
@@ -94,9 +116,7 @@ public final class ViewTables {
     return switch (database.dialect()) {
       case SQLITE ->
           "select 'main', name, 1, sql from sqlite_master where type = 'view' and lower(name)";
-      // The information schema shows a definition only to the view's owner.
-      case POSTGRES ->
-          "select nspname, relname, case when pg_table_is_visible(c.oid) then 1 else 0 end, pg_get_viewdef(c.oid) from pg_catalog.pg_class c join pg_catalog.pg_namespace n on n.oid = relnamespace where relkind in ('v', 'm') and lower(relname)";
+      case POSTGRES -> POSTGRES;
       default ->
           "select TABLE_SCHEMA, TABLE_NAME, 0, VIEW_DEFINITION from INFORMATION_SCHEMA.VIEWS where lower(TABLE_NAME)";
     };

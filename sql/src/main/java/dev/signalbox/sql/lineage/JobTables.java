@@ -66,9 +66,10 @@ public final class JobTables {
     return job.mapJobs(each -> new JobTables(each, dialects, largeFiles).addToOwnTasks());
   }
 
-  /** The tables that a program or a view's definition reads and does not write, in lower case. */
+  /** The tables that SQL reads and does not write, and the views that it refreshes. Lower case. */
   public static Stream<String> readBy(String sql, Dialect dialect) {
-    return new TableUse(dialect).scan(sql).reads();
+    TableUse use = new TableUse(dialect).scan(sql);
+    return Stream.concat(use.reads(), use.refreshes());
   }
 
   private JobSpec addToOwnTasks() {

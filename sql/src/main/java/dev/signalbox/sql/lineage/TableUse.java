@@ -37,6 +37,7 @@ final class TableUse {
   private final Dialect dialect;
   private final Set<String> reads = new TreeSet<>();
   private final Set<String> writes = new TreeSet<>();
+  private final Set<String> refreshed = new TreeSet<>();
   private final Set<String> temporary = new HashSet<>();
   private final Set<String> modelsAndResults = new HashSet<>();
 
@@ -52,6 +53,11 @@ final class TableUse {
 
   Stream<String> reads() {
     return reads.stream().filter(table -> !writes.contains(table));
+  }
+
+  /** The materialized views whose queries the program runs. */
+  Stream<String> refreshes() {
+    return refreshed.stream();
   }
 
   Stream<String> writes() {
@@ -195,7 +201,11 @@ final class TableUse {
       case "CREATE" -> create(verb, objectName(verb));
       case "ALTER" -> alter(objectName(verb));
       case "DROP" -> terms.names(objectName(verb)).forEach(this::drop);
-      case "TRUNCATE", "REFRESH" -> terms.names(at).forEach(this::write);
+      case "TRUNCATE" -> terms.names(at).forEach(this::write);
+      case "REFRESH" -> {
+        terms.names(at).forEach(this::write);
+        table(terms.name(at)).ifPresent(refreshed::add);
+      }
       case "LOAD" -> write(terms.name(terms.find(verb, "TABLE") + 1));
       case "COPY" -> copy(at);
       case "EXCHANGE" -> List.of(terms.name(verb + 2), terms.name(verb + 4)).forEach(this::write);

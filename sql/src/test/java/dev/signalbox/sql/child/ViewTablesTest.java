@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("slow")
 class ViewTablesTest {
@@ -41,6 +42,33 @@ class ViewTablesTest {
 
     assertThat(answer(database.createUrl(dir), setup, "select * from Top"))
         .isEqualTo("[\"w.items\",\"w.orders\"]");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "select * from sales",
+        "select raw.\"Total\" ()",
+        "select * from looped(1)",
+        "select * from atomic_ids()",
+        "refresh materialized view mv"
+      })
+  void theTablesBelowFunctionsAndRefreshedViewsAreReported(String program) throws Exception {
+    String setup =
+        """
+        create schema raw; create table raw.orders (id int); create table raw.other (id int);
+        create function paid() returns setof raw.orders language sql as 'select * from raw.orders';
+        create function raw.paid() returns setof raw.other language sql as 'select * from raw.other';
+        create view sales as select * from paid();
+        create materialized view mv as select * from raw.orders;
+        create function raw."Total"() returns bigint return (select count(*) from raw.orders);
+        create function atomic_ids() returns setof int begin atomic select id from raw.orders; end;
+        create function looped(n int) returns setof int language plpgsql as $$
+          declare m int; begin m := n; return query select id from raw.orders; end $$
+        """;
+
+    assertThat(answer(TestDatabase.POSTGRES.createUrl(dir), setup, program))
+        .isEqualTo("[\"w.raw.orders\"]");
   }
 
   @Test
