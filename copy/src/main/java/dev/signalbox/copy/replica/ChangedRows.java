@@ -57,12 +57,17 @@ public final class ChangedRows {
   /** An empty time stands for rows without one. */
   private final Map<Optional<Span>, Difference> differences = new HashMap<>();
 
+  /** The cursor of a table without a date column, if its changes matter to models; else empty. */
+  private final String cursor;
+
+  private final Set<Optional<Span>> oldCursors = new HashSet<>();
   private boolean replaced;
   private boolean merged;
   private long count;
 
   /** {@code dateColumns} is empty if the rows are only counted. */
-  public ChangedRows(List<String> dateColumns, List<String> lastingColumns) {
+  public ChangedRows(List<String> dateColumns, List<String> lastingColumns, String cursor) {
+    this.cursor = cursor.toLowerCase(Locale.ROOT);
     this.dateColumns = inLowerCase(dateColumns);
     this.lastingColumns = Set.copyOf(inLowerCase(lastingColumns));
   }
@@ -73,6 +78,16 @@ public final class ChangedRows {
 
   public boolean isDated() {
     return !dateColumns.isEmpty();
+  }
+
+  /** Whether the times of changed rows are needed. */
+  public boolean findsTimes() {
+    return isDated() || !cursor.isEmpty();
+  }
+
+  /** When the rows that a merge has changed or deleted were written before. */
+  public ChangedTimes rewritten() {
+    return timesOf(oldCursors, false);
   }
 
   /** The rows that a merge adds or changes. */
@@ -106,7 +121,7 @@ public final class ChangedRows {
                     .collect(Collectors.joining(" and ")));
     int key = names.indexOf(keys.getFirst().toLowerCase(Locale.ROOT));
     RowHashes.read(session, query, (_, both) -> compare(names, both, key));
-    if (isDated() && !rows.deleted().isEmpty()) {
+    if (findsTimes() && !rows.deleted().isEmpty()) {
       RowHashes.read(
           session,
           RowHashes.select(session, rows.existing(), rows.deleted()),
@@ -151,10 +166,9 @@ public final class ChangedRows {
           (names, row) -> add(found, names, row, 1));
     }
     found.values().removeIf(each -> each.all() == 0);
-    // A column that comes or goes changes every day, but few jobs read it. None must run by itself.
-    return (!(merged || replaced) || found.values().stream().anyMatch(each -> each.lasting() == 0))
-        ? ChangedTimes.ALL
-        : timesOf(found.keySet());
+    // A column that comes or goes changes every day, but few jobs read it, so that starts no run.
+    boolean columns = found.values().removeIf(each -> each.lasting() == 0);
+    return (merged || replaced) ? timesOf(found.keySet(), columns) : ChangedTimes.ALL;
   }
 
   /** The times in this column of the rows that follow FROM. */
@@ -166,18 +180,24 @@ public final class ChangedRows {
         "select distinct %s from %s".formatted(session.quote(column.name()), rows),
         (_, row) -> texts.add(textOf(row.getFirst())));
     return texts.stream().allMatch(ChangedRows::isTime)
-        ? timesOf(texts.stream().map(ChangedRows::timeOf).collect(Collectors.toSet()))
+        ? timesOf(texts.stream().map(ChangedRows::timeOf).collect(Collectors.toSet()), false)
         : ChangedTimes.ALL;
   }
 
-  private static ChangedTimes timesOf(Set<Optional<Span>> times) {
+  private static ChangedTimes timesOf(Set<Optional<Span>> times, boolean columns) {
     return new ChangedTimes(
-        times.stream().flatMap(Optional::stream).toList(), times.contains(Optional.empty()), false);
+        times.stream().flatMap(Optional::stream).toList(),
+        times.contains(Optional.empty()),
+        false,
+        columns);
   }
 
   /** Adds or subtracts the row at each of its times. */
   private void add(
       Map<Optional<Span>, Difference> sums, List<String> names, List<Value> row, int sign) {
+    if (sign < 0 && names.contains(cursor)) {
+      oldCursors.add(timeOf(textOf(row.get(names.indexOf(cursor)))));
+    }
     long all = RowHashes.of(names, row);
     long lasting =
         lastingColumns.containsAll(names)

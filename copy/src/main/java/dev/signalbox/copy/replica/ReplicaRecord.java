@@ -38,6 +38,8 @@ public record ReplicaRecord(Map<Fact, String> facts) {
     FILES,
     /** A hash of the transactions that have last altered the source's columns. */
     COLUMN_CHANGES,
+    /** For each partition, a hash of its bounds and its id: {@code bounds:id,…}. */
+    PARTITIONS,
     VERIFIED,
     /** Set while the {@link Totals} differ although the values are equal. */
     FALSE_ALARM,

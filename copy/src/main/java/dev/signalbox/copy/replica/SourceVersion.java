@@ -6,8 +6,10 @@ import dev.signalbox.copy.db.TableName;
 import dev.signalbox.copy.replica.ReplicaRecord.Fact;
 import dev.signalbox.copy.table.PostgresPipe;
 import java.sql.SQLException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * What the source's catalog says of a table. It reveals the migrations that change values without
@@ -36,10 +38,20 @@ public record SourceVersion(Map<Fact, String> facts) {
       from columns where relkind <> 'v'
       """;
 
+  /** The 2,500 newest fit into MySQL's text. */
+  private static final String PARTITIONS =
+      """
+      with recursive parts(id, bounds) as (select to_regclass(?)::oid, 0 union all
+        select c.oid, hashtext(bounds || pg_get_expr(relpartbound, c.oid))
+        from parts join pg_inherits on inhparent = id join pg_class c on c.oid = inhrelid and relispartition)
+      select to_hex(bounds) || ':' || id from parts where bounds <> 0 order by id desc limit 2500
+      """;
+
   /** Has no facts if the database only resembles one that it knows, and lacks its catalog. */
-  public static SourceVersion of(Session source, TableName table) throws SQLException {
+  public static SourceVersion of(Session source, TableName table, Replica replica)
+      throws SQLException {
     try {
-      return read(source, table);
+      return read(source, table, replica);
     } catch (SQLException e) {
       source.checkCancelled();
       source.database().failed();
@@ -48,11 +60,18 @@ public record SourceVersion(Map<Fact, String> facts) {
     }
   }
 
-  private static SourceVersion read(Session source, TableName table) throws SQLException {
+  private static SourceVersion read(Session source, TableName table, Replica replica)
+      throws SQLException {
     if (PostgresPipe.supports(source)) {
       List<String> row = source.rows(POSTGRES, List.of(source.quote(table))).getFirst();
+      // The text of other targets may be too short.
+      List<String> partitions =
+          replica.product() == Session.Product.OTHER
+              ? List.of()
+              : source.strings(PARTITIONS, List.of(source.quote(table)));
       return new SourceVersion(
           Map.of(
+              Fact.PARTITIONS, String.join(",", partitions),
               Fact.DEFINITION, Positions.hash(row.subList(0, 1)),
               Fact.FILES, Positions.hash(row.subList(1, 2)),
               Fact.COLUMN_CHANGES, Positions.hash(row.subList(2, 3))));
@@ -94,7 +113,15 @@ public record SourceVersion(Map<Fact, String> facts) {
    */
   public boolean follows(Replica replica) {
     return differs(replica, Fact.DEFINITION)
+        || hasExchangedPartition(replica)
         || (differs(replica, Fact.FILES) && differs(replica, Fact.COLUMN_CHANGES));
+  }
+
+  private boolean hasExchangedPartition(Replica replica) {
+    Map<String, String> known = new HashMap<>();
+    return Stream.of(replica.fact(Fact.PARTITIONS), facts.getOrDefault(Fact.PARTITIONS, ""))
+        .flatMap(text -> Stream.of(text.split(",", -1)))
+        .anyMatch(part -> !known.computeIfAbsent(part.split(":", 2)[0], _ -> part).equals(part));
   }
 
   private boolean differs(Replica replica, Fact fact) {

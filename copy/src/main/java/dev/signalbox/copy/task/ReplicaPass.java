@@ -204,8 +204,9 @@ final class ReplicaPass implements AutoCloseable {
         TargetColumn.names(plan.table().columns()).stream()
             .filter(name -> !replica.lacks(name))
             .toList();
+    String cursor = dateColumns.isEmpty() ? plan.cursorOfDetails() : "";
     return new ReplicaReport(
-        replica, facts, new ChangedRows(dateColumns, lasting), order.recorded(), verifies);
+        replica, facts, new ChangedRows(dateColumns, lasting, cursor), order.recorded(), verifies);
   }
 
   @Override

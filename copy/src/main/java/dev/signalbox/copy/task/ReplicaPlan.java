@@ -2,6 +2,7 @@ package dev.signalbox.copy.task;
 
 import dev.signalbox.copy.db.Catalog;
 import dev.signalbox.copy.db.CopyErrors;
+import dev.signalbox.copy.db.ExistingTable;
 import dev.signalbox.copy.db.Session;
 import dev.signalbox.copy.db.Session.Product;
 import dev.signalbox.copy.db.TableName;
@@ -147,7 +148,7 @@ final class ReplicaPlan {
             "",
             "");
     next = Optional.of(now);
-    version = SourceVersion.of(source, table.name());
+    version = SourceVersion.of(source, table.name(), replica);
     String why =
         level == Thoroughness.ALL_ROWS
             ? "the replica lacks rows from before its position. If they were committed late, raise \"overlap\""
@@ -196,6 +197,19 @@ final class ReplicaPlan {
   /** The first column of the key, if later runs will read only the changed rows. */
   Optional<String> incrementalKey() {
     return next.map(_ -> keys.getFirst());
+  }
+
+  /**
+   * The cursor, if the rows may belong to those of a table with a date column, as order lines do.
+   * Foreign keys refer to lookup tables, whose changes concern no earlier day.
+   */
+  String cursorOfDetails() throws SQLException {
+    Cursor own = cursor;
+    return (own == null
+            || wanted.options().dateColumns().isEmpty()
+            || ExistingTable.isReferenced(source, table.name()))
+        ? ""
+        : own.name();
   }
 
   /** Lets the report compare the rows that were not read. Kept rows would make them differ. */

@@ -73,7 +73,7 @@ final class ReplicaReport {
 
   void beforeMerge(Session target, LoadPolicy.Merged rows, List<String> keys)
       throws SQLException, IOException {
-    if (changes.isDated() || counts) {
+    if (changes.findsTimes() || counts) {
       changes.beforeMerge(target, rows, keys);
     }
   }
@@ -104,6 +104,9 @@ final class ReplicaReport {
           ReplicaRecord.change(target, replica.table(), old -> withChanges(old, own));
       outputs.put(ReplicaFacts.SEQUENCE, stored.get(Fact.SEQUENCE));
       outputs.put(ReplicaFacts.CHANGED, stored.get(Fact.CHANGES));
+    }
+    if (!changes.rewritten().equals(ChangedTimes.NONE)) {
+      outputs.put(ReplicaFacts.REWRITTEN, changes.rewritten().text());
     }
     if (comparison != null) {
       compare(target, comparison);

@@ -207,6 +207,7 @@ class PlatformDaysTest {
         }
       }
       verifyAndRepair();
+      assertThat(cluster.warnings).noneMatch(text -> text.contains("earlier rows of"));
       assertThat(reruns).as("days that ran again").isGreaterThan(20);
     }
 
@@ -425,7 +426,12 @@ class PlatformDaysTest {
                 .as("%s on %s; %s", job, day, where())
                 .isEqualTo(PartStates.Status.COMPLETE);
           }
-          if (status == PartStates.Status.COMPLETE && !hidden.contains(day)) {
+          // A job with "on" needs no repair for a correction, even if a column has come with it.
+          boolean follows =
+              job.equals("revenue")
+                  && status == PartStates.Status.OUTDATED
+                  && trouble == Trouble.NONE;
+          if ((follows || status == PartStates.Status.COMPLETE) && !hidden.contains(day)) {
             assertThat(model(job).get(day))
                 .as("%s on %s; %s", job, day, where())
                 .isEqualTo(of(copied, day));

@@ -220,7 +220,7 @@ abstract class ReplicasContract {
 
   @ParameterizedTest
   @ValueSource(strings = {"", ", deletes: false"})
-  void aColumnThatComesOrGoesInOldRowsNamesNoDays(String deletes) throws Exception {
+  void aColumnThatComesOrGoesInOldRowsNamesOnlyTheCorrectedDays(String deletes) throws Exception {
     String keys = "cursor: changed, date-column: placed" + deletes;
     replicate(keys);
     source.execute(
@@ -228,12 +228,34 @@ abstract class ReplicasContract {
         "insert into t (id, changed, placed, note) values (1000, 1000, '2026-02-01', 'new')");
     assertThat(replicate(keys)).containsEntry("changed", "2026-02-01");
 
-    source.execute("alter table t add column channel varchar(9) default 'web'");
-    assertThat(replicate(keys)).containsEntry("changed", "all");
+    source.execute(
+        "alter table t add column channel varchar(9) default 'web'",
+        "update t set price = 0, changed = 2000 where id = 3");
+    assertThat(replicate(keys)).containsEntry("changed", "2026-01-04,columns");
     assertThat(replicate(keys)).containsEntry("changed", "");
     if (deletes.isEmpty()) {
       source.execute("alter table t drop column channel");
-      assertThat(replicate(keys)).containsEntry("changed", "all");
+      assertThat(replicate(keys)).containsEntry("changed", "columns");
+    }
+  }
+
+  @Test
+  void aTableWithoutADateSaysWhenItsChangedRowsWereWritten() throws Exception {
+    String keys = "cursor: placed, date-column: ordered";
+    replicate(keys);
+    source.execute("insert into t (id, placed) values (1000, '2026-02-01')");
+    assertThat(replicate(keys)).doesNotContainKey("rewritten");
+
+    source.execute(
+        "update t set price = 0, placed = '2026-02-02' where id = 3", "delete from t where id = 6");
+    assertThat(replicate(keys)).containsEntry("rewritten", "2026-01-04,2026-01-07");
+    source.execute("delete from t where id = 7");
+    assertThat(replicate("cursor: placed")).doesNotContainKey("rewritten");
+    if (database == TestDatabase.POSTGRES || database == TestDatabase.MARIADB) {
+      source.execute(
+          "create table sale (t integer, foreign key (t) references t (id))",
+          "delete from t where id = 8");
+      assertThat(replicate(keys)).doesNotContainKey("rewritten");
     }
   }
 

@@ -109,6 +109,28 @@ class ReplicasTest {
     }
 
     @Test
+    void anExchangedPartitionIsReadAgainButADroppedOneIsNoMigration() throws Exception {
+      source.execute(
+          "alter table t rename to first",
+          "create table t (like first including all) partition by range (id)",
+          "alter table t attach partition first for values from (0) to (1000)",
+          "create table old partition of t for values from (-1000) to (0)");
+      replicate("cursor: changed, overlap: 0");
+      source.execute(
+          "drop table old", "create table second partition of t for values from (1000) to (2000)");
+      assertThat(replicate("cursor: changed, overlap: 0")).containsEntry("full", "false");
+
+      source.execute(
+          "create table rebuilt (like first including all)",
+          "insert into rebuilt select id, changed, price, upper(name), placed from first",
+          "drop table first",
+          "alter table t attach partition rebuilt for values from (0) to (1000)");
+      replicate("cursor: changed, overlap: 0");
+
+      assertEqual();
+    }
+
+    @Test
     void aKeyThatAnInheritingTableRepeatsIsRejected() throws Exception {
       source.execute("create table heir () inherits (t)");
       replicate("cursor: changed, overlap: 0");

@@ -24,6 +24,7 @@ import dev.signalbox.core.registry.RegistryCommand;
 import dev.signalbox.core.run.Origin;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.run.WorkerId;
 import dev.signalbox.core.schedule.BackfillOrder;
@@ -54,6 +55,10 @@ final class SimulatedCluster {
   private static final WorkerId WORKER = new WorkerId("n1");
 
   final State state = new State();
+
+  /** Those of the runs that have ended. */
+  final List<String> warnings = new ArrayList<>();
+
   int repairsAtOnce = 1;
   private final Tasks tasks;
   private final Random random;
@@ -79,6 +84,7 @@ final class SimulatedCluster {
           .filter(Effect.StartAttempt.class::isInstance)
           .map(Effect.StartAttempt.class::cast)
           .forEach(started::add);
+      accepted.ended().forEach(run -> warnings.addAll(RunMetadata.of(run).carryover().warnings()));
     }
   }
 
@@ -113,6 +119,11 @@ final class SimulatedCluster {
   void repair(LocalDate day, String job) throws Exception {
     Tick tick = DataWindow.ofDay(day, 0).tick();
     repair(new RepairPlan.Scope(List.of(job), tick.fromMs(), tick.toMs() - 1, "", Set.of()));
+  }
+
+  void repairFrom(LocalDate day, String job) throws Exception {
+    long fromMs = DataWindow.ofDay(day, 0).tick().fromMs();
+    repair(new RepairPlan.Scope(List.of(job), fromMs, Long.MAX_VALUE, "", Set.of()));
   }
 
   private void repair(RepairPlan.Scope scope) throws Exception {

@@ -119,13 +119,18 @@ public class JobWindows {
         || (window != null && !ran && (hasData(job, key, window) || isSkipped(job, key, window)));
   }
 
-  /** An update without a window completes all windows, but may start only the last one. */
+  /** A first copy, or an update without a window, completes windows that it does not start. */
   private boolean isSkipped(RegisteredJob job, String key, DataWindow window) {
     JobDatasets keys = job.schedule().datasets();
     List<String> inputs =
         keys.trigger().datasets().stream()
             .filter(name -> !Completeness.isLookup(state, keys.trigger(), name))
             .toList();
+    if (inputs.stream()
+        .flatMap(name -> Replicas.firstWindow(state, name).stream())
+        .anyMatch(window::endsBefore)) {
+      return true;
+    }
     return state.recordingRules().repairsSkippedWindows()
         && keys.rollup() != null
         && inputs.stream().noneMatch(name -> isEmpty(name, key, window))

@@ -1,7 +1,9 @@
 package dev.signalbox.core.dataset;
 
+import dev.signalbox.core.job.CheckedTasks;
 import dev.signalbox.core.job.DatasetKind;
 import dev.signalbox.core.machine.Step;
+import dev.signalbox.core.registry.DatasetEdge;
 import dev.signalbox.core.report.Announcement;
 import dev.signalbox.core.report.ChangedTimes;
 import dev.signalbox.core.report.ReplicaFacts;
@@ -22,6 +24,14 @@ public final class Replicas {
   public static Optional<Announcement> lastCopy(DatasetFacts state, String dataset) {
     return lastOfRun(state, dataset)
         .filter(update -> ReplicaFacts.field(update, ReplicaFacts.SOURCE).isPresent());
+  }
+
+  /** The first window of a replica or its staging table, which has the earlier rows too. */
+  public static Optional<DataWindow> firstWindow(DatasetFacts state, String dataset) {
+    return lastOfRun(state, dataset)
+        .filter(ReplicaFacts::isCopy)
+        .filter(_ -> state.lineage().kindOf(dataset) == DatasetKind.SNAPSHOT)
+        .flatMap(_ -> state.datasets().coverage(dataset).first());
   }
 
   /** Whether the dataset's updates say which times have changed. */
@@ -102,9 +112,14 @@ public final class Replicas {
   }
 
   /** The jobs that read the replica directly, or through snapshots such as staging tables. */
-  public static Set<String> readersOf(Lineage lineage, String replica) {
+  public static Set<String> readersOf(DatasetFacts state, String replica) {
+    Lineage lineage = state.lineage();
     Set<String> readers = new LinkedHashSet<>();
-    for (Deque<String> open = new ArrayDeque<>(List.of(replica)); !open.isEmpty(); ) {
+    Deque<String> open = new ArrayDeque<>(List.of(replica));
+    madeInOwnJob(state, replica)
+        .filter(output -> lineage.kindOf(output) == DatasetKind.SNAPSHOT)
+        .forEach(open::add);
+    while (!open.isEmpty()) {
       lineage.consumersOf(open.remove()).stream()
           .filter(readers::add)
           .flatMap(job -> lineage.outputsOf(job).stream())
@@ -112,6 +127,25 @@ public final class Replicas {
           .forEach(open::add);
     }
     return readers;
+  }
+
+  /** Whether a job reads a replica that it copies itself, which is none of its inputs. */
+  static boolean readsOwnCopy(DatasetFacts state, DatasetEdge edge) {
+    return edge.kind() == DatasetEdge.Kind.READS
+        && !edge.task().endsWith(CheckedTasks.SUFFIX)
+        && lastCopy(state, edge.dataset()).isPresent()
+        && state.lineage().producersOf(edge.dataset()).contains(edge.job());
+  }
+
+  /** The datasets that the replication's further tasks make of the replica. */
+  static Stream<String> madeInOwnJob(DatasetFacts state, String replica) {
+    return state
+        .lineage()
+        .ofDataset(replica)
+        .filter(edge -> readsOwnCopy(state, edge))
+        .flatMap(edge -> state.lineage().outputsOf(edge.job()).stream())
+        .distinct()
+        .filter(output -> lastCopy(state, output).isEmpty());
   }
 
   /** The replicas from which the dataset is made, directly or through snapshots. */
@@ -148,7 +182,7 @@ public final class Replicas {
     Stream<Part> near =
         state.lineage().kindOfJob(runs.job()) == DatasetKind.SNAPSHOT
             ? log.newest().stream()
-            : changes.all()
+            : (changes.all() || changes.columns())
                 ? log.all()
                 : changes.spans().stream().flatMap(span -> log.overlapping(span.surroundings()));
     return near.map(PartLog::windowOf)

@@ -39,6 +39,11 @@ public final class StagingTables {
       return update;
     }
     Map<String, Long> read = new TreeMap<>(inputs.versions());
+    state
+        .lineage()
+        .ofJob(state.jobs().currentName(run.spec().name()))
+        .filter(edge -> Replicas.readsOwnCopy(state, edge))
+        .forEach(edge -> read.put(edge.dataset(), lastSeenBy(state, run, edge.dataset())));
     read.keySet().removeIf(input -> !Replicas.isDated(state, input));
     Map<String, Long> before = contents(state, dataset);
     DataWindow given = update.window();
@@ -60,6 +65,16 @@ public final class StagingTables {
     return read.isEmpty() ? update : ReplicaFacts.staged(update, read, changes);
   }
 
+  /** The run's own update of the dataset, or else the last one before the run. */
+  private static long lastSeenBy(DatasetFacts state, Run run, String dataset) {
+    return state.datasets().get(dataset).orElseThrow().updates().stream()
+        .filter(
+            each -> each.producer().run() == run.id().value() || each.timeMs() <= run.createdMs())
+        .mapToLong(DatasetUpdate::number)
+        .max()
+        .orElse(0);
+  }
+
   /**
    * The known changes between two updates. The others need not be passed on, because {@link
    * Replicas#readersOf their readers} are outdated already.
@@ -70,7 +85,7 @@ public final class StagingTables {
         .filter(
             each -> each.number() > Math.min(one, other) && each.number() <= Math.max(one, other))
         .flatMap(each -> Replicas.changes(state, each).stream())
-        .filter(changes -> !changes.all());
+        .map(ChangedTimes::listed);
   }
 
   /** As for any snapshot, a new version concerns the runs for its own window. */

@@ -20,8 +20,9 @@ import java.util.stream.Stream;
  *
  * @param undated whether a row without a time has changed
  * @param all whether it is unknown what has changed
+ * @param columns whether a column has also come or gone in the rows of other times
  */
-public record ChangedTimes(List<Span> spans, boolean undated, boolean all) {
+public record ChangedTimes(List<Span> spans, boolean undated, boolean all, boolean columns) {
   private static final Comparator<Span> ORDER =
       Comparator.comparing(Span::kind).thenComparingLong(Span::fromMs);
 
@@ -93,6 +94,16 @@ public record ChangedTimes(List<Span> spans, boolean undated, boolean all) {
   public ChangedTimes {
     spans = all ? List.of() : merged(spans);
     undated = undated && !all;
+    columns = columns && !all;
+  }
+
+  public ChangedTimes(List<Span> spans, boolean undated, boolean all) {
+    this(spans, undated, all, false);
+  }
+
+  /** The changes that start runs. The others only outdate all windows. */
+  public ChangedTimes listed() {
+    return new ChangedTimes(spans, undated, false);
   }
 
   private static List<Span> merged(List<Span> given) {
@@ -129,11 +140,12 @@ public record ChangedTimes(List<Span> spans, boolean undated, boolean all) {
     return new ChangedTimes(
         Stream.concat(spans.stream(), other.spans.stream()).toList(),
         undated || other.undated,
-        all || other.all);
+        all || other.all,
+        columns || other.columns);
   }
 
   public boolean touches(DataWindow window) {
-    return all || spans.stream().anyMatch(span -> span.touches(window));
+    return all || columns || spans.stream().anyMatch(span -> span.touches(window));
   }
 
   /** Whether a run that has read all rows up to the window's end may have read a changed one. */
@@ -146,7 +158,10 @@ public record ChangedTimes(List<Span> spans, boolean undated, boolean all) {
   public String text() {
     return all
         ? "all"
-        : Stream.concat(spans.stream().map(Span::text), Stream.of("undated").filter(_ -> undated))
+        : Stream.concat(
+                spans.stream().map(Span::text),
+                Stream.of(undated ? "undated" : "", columns ? "columns" : ""))
+            .filter(item -> !item.isEmpty())
             .collect(Collectors.joining(","));
   }
 
@@ -155,7 +170,7 @@ public record ChangedTimes(List<Span> spans, boolean undated, boolean all) {
     List<String> items = text.isEmpty() ? List.of() : List.of(text.split(",", -1));
     List<Span> spans = new ArrayList<>();
     try {
-      for (String item : items.stream().filter(each -> !each.equals("undated")).toList()) {
+      for (String item : items.stream().filter(each -> !each.matches("undated|columns")).toList()) {
         String[] ends = item.split("/", 2);
         Span first = unit(ends[0]);
         spans.add(
@@ -167,7 +182,7 @@ public record ChangedTimes(List<Span> spans, boolean undated, boolean all) {
     } catch (DateTimeException e) {
       return ALL;
     }
-    return new ChangedTimes(spans, items.contains("undated"), false);
+    return new ChangedTimes(spans, items.contains("undated"), false, items.contains("columns"));
   }
 
   private static Span unit(String text) {

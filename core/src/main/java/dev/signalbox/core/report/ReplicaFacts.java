@@ -35,6 +35,9 @@ public final class ReplicaFacts {
   /** The {@link ChangedTimes} of other windows, from which rows have moved to the copy's own. */
   public static final String MOVED = "moved";
 
+  /** The output with the earlier cursors of the changed rows, if a table has no date column. */
+  public static final String REWRITTEN = "rewritten";
+
   /** Marks the update of a copy that has read only the rows from its cursor's position on. */
   public static final String BY_CURSOR = "by_cursor";
 

@@ -8,6 +8,7 @@ import dev.signalbox.core.dataset.Hold;
 import dev.signalbox.core.dataset.JobChanges;
 import dev.signalbox.core.dataset.Profile;
 import dev.signalbox.core.dataset.ReplicaTasks;
+import dev.signalbox.core.dataset.ReplicaWarnings;
 import dev.signalbox.core.dataset.ScheduleChange;
 import dev.signalbox.core.dataset.Versions;
 import dev.signalbox.core.dataset.ViewOrder;
@@ -254,6 +255,7 @@ final class CommandStep implements Step<State> {
       report = report.withReads(viewed);
       outcome = outcome.with(outcome.values().filter(name -> !name.equals(ViewOrder.OUTPUT)));
     }
+    outcome = ReplicaWarnings.addTo(outcome, state, run, task);
     Inspection inspected = Inspection.of(run.taskSpec(task), outcome, knowsReplicas);
     if (!inspected.updates().isEmpty()) {
       report = report.withUpdates(inspected.updates());

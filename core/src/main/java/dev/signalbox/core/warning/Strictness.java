@@ -23,6 +23,7 @@ public record Strictness(List<String> words) {
       Stream.of(
               WarningCode.COPY_CLEANUP,
               WarningCode.DATASET_NOT_READY,
+              WarningCode.REPLICA_STALE_MODELS,
               WarningCode.RETRY_OTHER_PLAN,
               WarningCode.RETRY_REPEATED_WORK,
               WarningCode.RETRY_STALE_RESULT,

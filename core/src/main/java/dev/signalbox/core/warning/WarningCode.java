@@ -94,6 +94,7 @@ public enum WarningCode {
   REPLICA_MISSED_ROWS("replica.missed-rows", "rows had changed without their cursor, so the replica was wrong until this run", "[repair](../guides/replication.md#verification) the models that read it, and set `verify`"),
   REPLICA_OTHER_SOURCE("replica.other-source", "the replica was last written from another source or address", "give each source its own `schema` in `into`"),
   REPLICA_ROW_SECURITY("replica.row-security", "row-level security may hide rows of the source from the replication's user", "let the user bypass it, or set `row-security: true`"),
+  REPLICA_STALE_MODELS("replica.stale-models", "earlier rows have changed, but the windows of the [models](../guides/replication.md#models) that have read them do not run again", "run the command in the message"),
   REPLICA_TABLE_GONE("replica.table-gone", "a replicated table has left the source, so its replica is not current", "drop the replica, or add the table to `exclude`"),
   REPLICA_UNTRACKED("replica.untracked", "the target has no table for the records of replicas, so a second source or a dropped table is not noticed", "let the user create tables in the replicas' schema"),
   REPLICA_UNUSED_KEY("replica.unused-key", "a table or column that a key of `replicate` names is not in the source", "correct or remove the name"),

@@ -6,6 +6,7 @@ import dev.signalbox.core.dataset.DatasetFacts;
 import dev.signalbox.core.dataset.Inbox;
 import dev.signalbox.core.dataset.PartIndex;
 import dev.signalbox.core.dataset.Parts;
+import dev.signalbox.core.dataset.Replicas;
 import dev.signalbox.core.dataset.TriggerWindows;
 import dev.signalbox.core.dataset.Versions;
 import dev.signalbox.core.registry.DatasetCondition;
@@ -118,10 +119,12 @@ final class GapSearch {
     }
     long toMs = Math.min(due.toMs(), gap.to() + reachMs);
     List<Tick> planned =
-        trigger.datasets().stream()
-            .filter(name -> !state.lineage().kindOf(name).catchesUp())
-            .flatMap(name -> coming.near(name, key, gap))
-            .map(DataWindow::tick)
+        Stream.concat(
+                beforeFirstCopy(fromMs, toMs),
+                trigger.datasets().stream()
+                    .filter(name -> !state.lineage().kindOf(name).catchesUp())
+                    .flatMap(name -> coming.near(name, key, gap))
+                    .map(DataWindow::tick))
             .distinct()
             .toList();
     return Stream.iterate(
@@ -134,6 +137,19 @@ final class GapSearch {
                   : page(nextMs, toMs, planned.stream().filter(t -> t.timeMs() >= nextMs).toList());
             })
         .flatMap(List::stream);
+  }
+
+  private Stream<Tick> beforeFirstCopy(long fromMs, long toMs) {
+    long lastMs =
+        trigger.datasets().stream()
+            .flatMap(name -> Replicas.firstWindow(state, name).stream())
+            .mapToLong(first -> Math.min(toMs, first.tick().timeMs() - 1))
+            .min()
+            .orElse(Long.MIN_VALUE);
+    return TriggerWindows.sources(state.lineage(), job).stream()
+        .filter(_ -> fromMs <= lastMs)
+        .flatMap(schedule -> times.between(schedule, new BackfillRange(fromMs, lastMs)))
+        .limit(2L * RepairPlan.UNRUN_MAX);
   }
 
   private List<Tick> page(long fromMs, long toMs, List<Tick> planned) {

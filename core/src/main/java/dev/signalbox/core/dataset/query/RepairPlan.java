@@ -70,7 +70,7 @@ public final class RepairPlan {
   }
 
   /** The most windows without a run that are examined for one job. */
-  private static final int UNRUN_MAX = 10 * BackfillOrder.TICKS_MAX;
+  static final int UNRUN_MAX = 10 * BackfillOrder.TICKS_MAX;
 
   private static final Comparator<Item> ORDER =
       Comparator.comparing(Item::window, DataWindow.ORDER).thenComparing(Item::key);
@@ -223,22 +223,18 @@ public final class RepairPlan {
 
   /** A job with {@code after}, or with inputs only in its SQL, may not be safe to repeat. */
   private void noteRepetitions(RegisteredJob job, List<Item> items) {
-    if (!jobs.mayBeUnsafe(job)) {
-      return;
-    }
-    for (Item item : items) {
-      state
-          .datasets()
-          .parts()
-          .runs(job.name(), item.key())
-          .at(item.window())
-          .filter(part -> part.run() > 0)
-          .ifPresent(
-              part ->
-                  note(
-                      job,
-                      "repeats r%d; if it must not, leave the job out with --except %s"
-                          .formatted(part.run(), job.name())));
+    PartIndex index = state.datasets().parts();
+    List<Part> repeated =
+        items.stream()
+            .flatMap(item -> index.runs(job.name(), item.key()).at(item.window()).stream())
+            .filter(part -> part.run() > 0)
+            .toList();
+    if (!repeated.isEmpty() && jobs.mayBeUnsafe(job)) {
+      String more = repeated.size() == 1 ? "" : " and " + (repeated.size() - 1) + " more";
+      note(
+          job,
+          "repeats r%d%s; if it must not, leave the job out with --except %s"
+              .formatted(repeated.getFirst().run(), more, job.name()));
     }
   }
 

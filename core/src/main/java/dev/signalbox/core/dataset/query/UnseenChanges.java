@@ -88,7 +88,7 @@ public final class UnseenChanges {
 
   private boolean hidesDays(String replica) {
     return Replicas.isUndated(state, replica)
-        && Replicas.readersOf(lineage, replica).stream()
+        && Replicas.readersOf(state, replica).stream()
             .anyMatch(job -> jobs.isRelated(job) && lineage.kindOfJob(job) != DatasetKind.SNAPSHOT);
   }
 

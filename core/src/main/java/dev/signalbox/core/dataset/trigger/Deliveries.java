@@ -124,6 +124,7 @@ public final class Deliveries {
         update.updates().stream()
             .findFirst()
             .flatMap(first -> Replicas.changes(state, first))
+            .map(ChangedTimes::listed)
             .orElse(null);
     if (changes == null || !job.schedule().datasets().byWindow()) {
       return entries;
@@ -142,8 +143,7 @@ public final class Deliveries {
                 entry ->
                     entry.window() == null ? !needsWindow : !runs.coverage().covers(entry.window()))
             .toList();
-    Stream<DataWindow> again =
-        Stream.concat(Replicas.affected(state, runs, changes), live).filter(_ -> !changes.all());
+    Stream<DataWindow> again = Stream.concat(Replicas.affected(state, runs, changes), live);
     if (state.lineage().kindOfJob(job.name()) == DatasetKind.SNAPSHOT) {
       // Only the newest run counts, and one for a later window may be about to start.
       List<DataWindow> due =

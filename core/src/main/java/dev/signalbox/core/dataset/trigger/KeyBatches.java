@@ -115,7 +115,7 @@ public final class KeyBatches {
     if (!Replicas.changedOrLeft(state, update)
         .orElse(ChangedTimes.NONE)
         .equals(ChangedTimes.NONE)) {
-      for (String job : Replicas.readersOf(state.lineage(), update.dataset())) {
+      for (String job : Replicas.readersOf(state, update.dataset())) {
         List<String> keys =
             Versions.runsFor(state, job, update.key()).stream().map(Parts::key).toList();
         apply(step, new DeferredKeys(Kind.OUTDATE, job, Pending.of(update, List.of()), 0, keys));
