@@ -69,9 +69,6 @@ final class RecoveryProgram {
       Never start the old servers again.
       """;
 
-  private static final String EARLIER_STATE =
-      "Task state is as old, so an append to another database may double rows. Start with --worker.slots 0, and check signalbox state for %s.\n";
-
   private static final String EARLIER_SECURITY =
       """
       Tokens that were revoked after that work again: check signalbox auth token list.
@@ -360,7 +357,10 @@ final class RecoveryProgram {
             running,
             state.liveRuns() - running,
             state.auth().authority().isPresent() ? EARLIER_SECURITY : "",
-            jobsWithState.isEmpty() ? "" : EARLIER_STATE.formatted(Checks.some(jobsWithState)),
+            jobsWithState.isEmpty()
+                ? ""
+                : "Task state is as old, so an append to another database may double rows. Start with --worker.slots 0, and check signalbox state for %s.\n"
+                    .formatted(Checks.some(jobsWithState)),
             new RunId(state.nextRun() + Recovery.SKIPPED_IDS));
   }
 

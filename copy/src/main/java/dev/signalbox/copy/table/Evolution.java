@@ -282,12 +282,12 @@ final class Evolution {
 
   /** If such a field disappears while another appears, it has probably been renamed. */
   private boolean isAlwaysFilled(String name) throws SQLException {
-    String query = "select count(*) from %s having count(*) = count(%s) and count(*) >= %d";
     return order.kind().filter(FileKind::isJson).isPresent()
         && !session
             .string(
-                query.formatted(
-                    session.quote(target), session.quote(name), InputGuards.REQUIRED_ROWS))
+                "select count(*) from %s having count(*) = count(%s) and count(*) >= %d"
+                    .formatted(
+                        session.quote(target), session.quote(name), InputGuards.REQUIRED_ROWS))
             .isEmpty();
   }
 

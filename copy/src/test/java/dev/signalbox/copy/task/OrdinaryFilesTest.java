@@ -247,7 +247,7 @@ class OrdinaryFilesTest {
       int sumAfter = random.nextBoolean() ? 3 + random.nextInt(count - 2) : 0;
       long sum = 0;
       for (int row = 1; row <= count; row++) {
-        long cents = 1 + random.nextInt(100_000);
+        long cents = 1L + random.nextInt(100_000);
         sum += cents;
         lines.add("R" + row + ",Bonn," + BigDecimal.valueOf(cents, 2));
         if (row == sumAfter) {

@@ -29,6 +29,7 @@ public record Strictness(List<String> words) {
               WarningCode.RETRY_STALE_RESULT,
               WarningCode.RETRY_TASK_STATE,
               WarningCode.RETRY_UNRELEASED,
+              WarningCode.RUN_LATE_INPUT,
               WarningCode.RUN_REQUESTS)
           .map(WarningCode::id)
           .toList();

@@ -26,7 +26,7 @@ class FollowersTest {
   private final DatasetDriver data = new DatasetDriver(driver);
 
   FollowersTest() {
-    job("load", "schedule: '0 1 * * *', window: 1d, produces: orders");
+    job("load", "schedule: '0 1 * * *', window: 1d, produces: orders, strict: true");
   }
 
   private void job(String name, String keys) {
@@ -66,6 +66,7 @@ class FollowersTest {
         .map(Warning::text)
         .hasSize(warns ? 1 : 0)
         .allMatch(text -> text.contains("signalbox backfill report"));
+    assertThat(driver.running()).containsExactly("load");
   }
 
   @Test

@@ -90,12 +90,13 @@ class RunWarningsTest {
           """)
   void aMoveKnowsWhatHasHappenedToItsFolder(String mode, String sql, boolean writes) {
     var move = new Action.Extension("transfer", Map.of("from", "box:in/*.csv", "move", "true"));
-    JobSpec job = JobDriver.parse(
-        """
+    JobSpec job =
+        JobDriver.parse(
+            """
         {version: 2, tasks: {
           a: {load: "box:in/*.csv", into: {datasource: db, table: t, mode: %s}},
           b: {needs: a, datasource: db, sql: "%s"}}}"""
-            .formatted(mode, sql));
+                .formatted(mode, sql));
     List<TaskSpec> tasks = new ArrayList<>(job.tasks());
     tasks.add(TaskSpec.of("c", move).withNeeds("b"));
     driver.submit(Submission.of(job.withTasks(tasks)));
