@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.retry.RetryPlanner.Selection;
@@ -98,7 +99,7 @@ class RunWarningsTest {
           b: {needs: a, datasource: db, sql: "%s"}}}"""
                 .formatted(mode, sql));
     List<TaskSpec> tasks = new ArrayList<>(job.tasks());
-    tasks.add(TaskSpec.of("c", move).withNeeds("b"));
+    tasks.add(TaskSpec.of("c", move).withNeeds("b").with(TaskOption.LOCATIONS, List.of("from")));
     driver.submit(Submission.of(job.withTasks(tasks)));
     driver.succeed("a", "b");
 
