@@ -8,6 +8,8 @@ import dev.signalbox.core.run.Origin;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.run.Submission;
+import dev.signalbox.core.schedule.BackfillOrder;
+import dev.signalbox.core.schedule.ScheduleCommand;
 import dev.signalbox.core.schedule.Tick;
 import dev.signalbox.core.warning.Warning;
 import java.time.Instant;
@@ -33,11 +35,15 @@ class FollowersTest {
     driver.register("{version: 2, name: " + name + ", script: x, " + keys + "}");
   }
 
-  private RunId load(String day) {
+  private static Tick tick(String day) {
     long endMs = Instant.parse(LocalDate.parse(day).plusDays(1) + "T00:00:00Z").toEpochMilli();
+    return new Tick(endMs + 3_600_000, endMs - DAY_MS, endMs, 0);
+  }
+
+  private RunId load(String day) {
     return driver.submit(
         Submission.of(driver.state.jobs().get("load").orElseThrow().spec())
-            .withParams(new Tick(endMs + 3_600_000, endMs - DAY_MS, endMs, 0).params())
+            .withParams(tick(day).params())
             .withOrigin(Origin.ofVersion(1)));
   }
 
@@ -67,6 +73,19 @@ class FollowersTest {
         .hasSize(warns ? 1 : 0)
         .allMatch(text -> text.contains("signalbox backfill report"));
     assertThat(driver.running()).containsExactly("load");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, 0", "false, 1"})
+  void aBackfillWarnsUnlessItIncludesThem(boolean downstream, int warnings) {
+    job("report", "schedule: '0 2 * * *', after: load");
+    data.drainUntil("05T05");
+    var order = new BackfillOrder("", "load", "", 1, false, List.of(tick("2026-03-02")));
+
+    driver.apply(new ScheduleCommand.BeginBackfill(downstream ? order.withTriggers() : order));
+
+    assertThat(data.oldest()).isEqualTo("load");
+    assertThat(RunMetadata.warnings(driver.run())).hasSize(warnings);
   }
 
   @Test

@@ -29,6 +29,7 @@ public final class Followers {
     if (window == null
         || run.cause() == Cause.SCHEDULE
         || run.origin().version() == 0
+        || includesFollowers(state, run)
         || !state.readinessRules().tracksFollowers()) {
       return run;
     }
@@ -46,6 +47,15 @@ public final class Followers {
       }
     }
     return warned;
+  }
+
+  /** Whether the run is of a backfill with {@code --downstream}. */
+  private static boolean includesFollowers(TriggerView state, Submission run) {
+    return state
+        .backfills()
+        .get(run.origin().backfill())
+        .filter(backfill -> backfill.order().triggers() && !backfill.order().repairs())
+        .isPresent();
   }
 
   private static boolean hasRun(TriggerView state, Plan follower, Tick upstream) {
