@@ -18,8 +18,10 @@ record TargetChecks(Session session, CopySpec spec, TableName target) {
   /** Returns a warning, if the table may not keep all rows. */
   Optional<String> check(boolean lacksSchema) throws SQLException {
     Catalog catalog = new Catalog(session);
-    // In the other products, a schema is a whole database.
-    boolean creates = session.product() == Product.POSTGRES || session.product() == Product.DUCKDB;
+    // In the other products, and in longer names, a whole database may be missing.
+    boolean creates =
+        (session.product() == Product.POSTGRES || session.product() == Product.DUCKDB)
+            && spec.table().matches("[^.]+\\.[^.]+");
     if (lacksSchema && !creates) {
       throw CopyErrors.invalid(
           "the schema %s does not exist in the data source"

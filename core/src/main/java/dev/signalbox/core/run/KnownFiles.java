@@ -87,8 +87,9 @@ public record KnownFiles(
   /** A list that no task needs must fit the outputs of a pod, and not fill the state. */
   private static final int UNWANTED_BYTES_MAX = 1_000;
 
+  /** A relative path stays in the task's own directory. */
   private static final Pattern WRITES_FILE =
-      Pattern.compile("(?i)\\b((?<!similar\\s)to\\s+['$]|into\\s+outfile\\b)");
+      Pattern.compile("(?i)\\b((?<!similar\\s)to\\s+('?[/$]|'\\w+://)|into\\s+outfile\\b)");
 
   /** Empty if the task has no locations. {@code watched} gives the pattern of the job's watcher. */
   public static Optional<KnownFiles> of(Run run, int task, Supplier<String> watched) {

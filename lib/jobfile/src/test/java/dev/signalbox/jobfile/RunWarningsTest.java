@@ -87,6 +87,7 @@ class RunWarningsTest {
       textBlock =
           """
           replace | copy t to '/in/sum.csv'                | true
+          append  | copy t to 'report.csv'                 | false
           append  | select 1 from t where a similar to 'x' | false
           """)
   void aMoveKnowsWhatHasHappenedToItsFolder(String mode, String sql, boolean writes) {

@@ -1,6 +1,7 @@
 package dev.signalbox.core.dataset.query;
 
 import dev.signalbox.core.dataset.DatasetFacts;
+import dev.signalbox.core.dataset.Hold;
 import dev.signalbox.core.failure.Failure;
 import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.schedule.DataWindow;
@@ -12,7 +13,9 @@ import java.util.Optional;
  */
 record OtherFailures(DatasetFacts state, RepairPlan.Scope scope) {
   Optional<String> note(RegisteredJob job) {
-    long count = state.failures().of(job.name()).filter(this::isLeftOut).count();
+    // Merged failures have one hold for many runs, and their own note.
+    boolean merged = state.datasets().holds().failuresOf(job.name()).anyMatch(Hold::isMerged);
+    long count = merged ? 0 : state.failures().of(job.name()).filter(this::isLeftOut).count();
     return Optional.of(
             "has %d failed %s that no dataset waits for; run: signalbox retry --failed --unresolved --name %s"
                 .formatted(count, count == 1 ? "run" : "runs", job.name()))

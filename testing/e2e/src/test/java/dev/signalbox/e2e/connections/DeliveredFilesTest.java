@@ -71,11 +71,13 @@ class DeliveredFilesTest {
   @Test
   void aNestedMoveLeavesWhatArrivedAfterTheLoad() throws Exception {
     put("in/a.csv", "id\n1\n");
+    job("name: partner\nscript: echo id >BOX/in/b.csv");
+    ok("job apply job.yaml");
     job(
         """
         tasks:
           load: {load: "box:in/*.csv", into: {datasource: db, table: t, mode: append}}
-          partner: {needs: load, sql: "COPY (SELECT 2 AS id) TO 'BOX/in/b.csv'"}
+          partner: {needs: load, job: partner, separate: true}
           archive:
             needs: partner
             job: {tasks: {move: {transfer: {from: "box:in/*.csv", to: "box:done/", move: true}}}}
